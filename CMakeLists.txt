@@ -26,6 +26,8 @@ if(CMAKE_CXX_COMPILER_ID MATCHES Clang)
 endif()
 
 add_compile_options(-Wall -Wextra -Wpedantic -Wno-missing-field-initializers)
+# Comparisons and conversions that nobody uses, and that nlohmann_json tries with every type.
+add_compile_definitions(JSON_HAS_THREE_WAY_COMPARISON=0 JSON_HAS_RANGES=0 JSON_HAS_FILESYSTEM=0)
 if(TIDINGS_SANITIZE)
   # CAF binds a reference to a null tuple where it spawns functions, hence no `null` check; `vptr` takes descriptors for its own
   # use, which some tests leave none of. What is found ends the process: nobody reads the logs of tests that pass.
@@ -59,17 +61,22 @@ target_include_directories(tidings-core PUBLIC include PRIVATE core)
 target_link_libraries(tidings-core PUBLIC Threads::Threads
   PRIVATE nlohmann_json::nlohmann_json tomlplusplus::tomlplusplus valijson ${RE2})
 
+file(GLOB LOGGING_SOURCES CONFIGURE_DEPENDS logging/*.cpp)
+add_library(tidings-logging STATIC ${LOGGING_SOURCES})
+target_include_directories(tidings-logging PUBLIC ${CMAKE_SOURCE_DIR})
+target_link_libraries(tidings-logging PUBLIC tidings-core spdlog::spdlog)
+
 file(GLOB IDENTITY_SOURCES CONFIGURE_DEPENDS identity/*.cpp)
 add_library(tidings-identity STATIC ${IDENTITY_SOURCES})
 target_include_directories(tidings-identity PUBLIC ${CMAKE_SOURCE_DIR})
 target_link_libraries(tidings-identity PUBLIC tidings-core
   PRIVATE nlohmann_json::nlohmann_json OpenSSL::Crypto)
 
-file(GLOB STORAGE_SOURCES CONFIGURE_DEPENDS storage/*.cpp)
+file(GLOB_RECURSE STORAGE_SOURCES CONFIGURE_DEPENDS storage/*.cpp)
 add_library(tidings-storage STATIC ${STORAGE_SOURCES})
 target_include_directories(tidings-storage PUBLIC ${CMAKE_SOURCE_DIR})
 target_link_libraries(tidings-storage PUBLIC tidings-core
-  PRIVATE RocksDB::rocksdb-shared PkgConfig::XXHASH spdlog::spdlog)
+  PRIVATE tidings-logging RocksDB::rocksdb-shared OpenSSL::Crypto PkgConfig::XXHASH)
 
 file(GLOB CLUSTER_SOURCES CONFIGURE_DEPENDS cluster/*.cpp)
 add_library(tidings-cluster STATIC ${CLUSTER_SOURCES})
@@ -81,13 +88,26 @@ file(GLOB_RECURSE ACTOR_SOURCES CONFIGURE_DEPENDS actors/*.cpp)
 add_library(tidings-actors STATIC ${ACTOR_SOURCES})
 target_include_directories(tidings-actors PUBLIC ${CMAKE_SOURCE_DIR})
 target_link_libraries(tidings-actors PUBLIC tidings-core tidings-cluster CAF::core CAF::io
-  PRIVATE nlohmann_json::nlohmann_json spdlog::spdlog)
+  PRIVATE tidings-logging nlohmann_json::nlohmann_json PkgConfig::XXHASH)
+
+# Every file of web/ is served at its name, the pages in folders at that of the folder.
+file(GLOB WEB_NAMES LIST_DIRECTORIES false RELATIVE ${CMAKE_SOURCE_DIR}/web CONFIGURE_DEPENDS
+  web/* web/console/* web/welcome/*)
+set(WEB_FILES ${WEB_NAMES})
+list(TRANSFORM WEB_FILES PREPEND ${CMAKE_SOURCE_DIR}/web/)
+list(JOIN WEB_NAMES "," WEB_NAMES)
+add_custom_command(OUTPUT ${CMAKE_BINARY_DIR}/web_files.cpp
+  COMMAND ${CMAKE_COMMAND} -DFOLDER=${CMAKE_SOURCE_DIR}/web -DNAMES=${WEB_NAMES} -DOUT=${CMAKE_BINARY_DIR}/web_files.cpp
+    -P ${CMAKE_SOURCE_DIR}/cmake/web_files.cmake
+  DEPENDS ${WEB_FILES} cmake/web_files.cmake VERBATIM)
+# On its own, because scripts/tidy looks at sources of which none is built.
+set_source_files_properties(${CMAKE_BINARY_DIR}/web_files.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 file(GLOB_RECURSE HTTP_SOURCES CONFIGURE_DEPENDS http/*.cpp)
-add_library(tidings-http STATIC ${HTTP_SOURCES})
+add_library(tidings-http STATIC ${HTTP_SOURCES} ${CMAKE_BINARY_DIR}/web_files.cpp)
 target_include_directories(tidings-http PUBLIC ${CMAKE_SOURCE_DIR})
 target_link_libraries(tidings-http PUBLIC tidings-actors tidings-identity Boost::headers OpenSSL::SSL PkgConfig::NGHTTP2
-  PRIVATE nlohmann_json::nlohmann_json PkgConfig::XXHASH spdlog::spdlog prometheus-cpp::core)
+  PRIVATE tidings-logging nlohmann_json::nlohmann_json PkgConfig::XXHASH prometheus-cpp::core)
 
 file(GLOB_RECURSE CLIENT_SOURCES CONFIGURE_DEPENDS client/*.cpp)
 add_library(tidings-client STATIC ${CLIENT_SOURCES})
@@ -97,8 +117,8 @@ target_link_libraries(tidings-client PUBLIC tidings-core CURL::libcurl CLI11::CL
 
 file(GLOB SERVER_SOURCES CONFIGURE_DEPENDS server/*.cpp)
 add_executable(tidings ${SERVER_SOURCES})
-target_link_libraries(tidings PRIVATE tidings-client tidings-http tidings-identity tidings-storage CLI11::CLI11
-  nlohmann_json::nlohmann_json spdlog::spdlog)
+target_link_libraries(tidings PRIVATE tidings-client tidings-http tidings-identity tidings-storage tidings-logging
+  CLI11::CLI11 nlohmann_json::nlohmann_json)
 target_compile_definitions(tidings PRIVATE TIDINGS_VERSION="${PROJECT_VERSION}")
 # A publish is made on one thread and ends on another, which glibc's allocator is slow at. Sanitizers bring their own.
 if(NOT TIDINGS_SANITIZE)
@@ -111,13 +131,13 @@ if(TIDINGS_PRECOMPILE)
   set(standard <algorithm> <chrono> <functional> <map> <memory> <optional> <string> <string_view> <unordered_map> <vector>)
   target_precompile_headers(tidings-core PRIVATE ${standard} <nlohmann/json.hpp>)
   target_precompile_headers(tidings-identity PRIVATE ${standard} <nlohmann/json.hpp>)
-  target_precompile_headers(tidings-storage PRIVATE ${standard} <rocksdb/db.h> <spdlog/spdlog.h>)
+  target_precompile_headers(tidings-storage PRIVATE ${standard} <rocksdb/db.h> <fmt/format.h>)
   target_precompile_headers(tidings-cluster PRIVATE ${standard})
-  target_precompile_headers(tidings-actors PRIVATE ${standard} <caf/all.hpp> <nlohmann/json.hpp> <spdlog/spdlog.h>)
+  target_precompile_headers(tidings-actors PRIVATE ${standard} <caf/all.hpp> <nlohmann/json.hpp> <fmt/format.h>)
   target_precompile_headers(tidings-http PRIVATE ${standard}
-    <boost/asio.hpp> <boost/beast/http.hpp> <caf/all.hpp> <nlohmann/json.hpp> <spdlog/spdlog.h>)
+    <boost/asio.hpp> <boost/beast/http.hpp> <caf/all.hpp> <nlohmann/json.hpp> <fmt/format.h>)
   target_precompile_headers(tidings-client PRIVATE ${standard} <CLI/CLI.hpp> <nlohmann/json.hpp>)
-  target_precompile_headers(tidings PRIVATE ${standard} <caf/all.hpp> <CLI/CLI.hpp> <nlohmann/json.hpp> <spdlog/spdlog.h>)
+  target_precompile_headers(tidings PRIVATE ${standard} <caf/all.hpp> <CLI/CLI.hpp> <nlohmann/json.hpp> <fmt/format.h>)
 endif()
 
 if(TIDINGS_TESTS)

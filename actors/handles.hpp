@@ -2,6 +2,7 @@
 
 #include "actors/cluster/replication.hpp"
 #include "actors/messages.hpp"
+#include "actors/presence/presence_messages.hpp"
 #include "actors/views/view.hpp"
 
 #include <caf/replies_to.hpp>
@@ -85,7 +86,19 @@ using reader_actor = caf::typed_actor<caf::replies_to<replay_request>::with<repl
                                       caf::replies_to<page_request>::with<page>,
                                       caf::replies_to<topics_request>::with<topic_summaries>,
                                       caf::replies_to<mailbox_query>::with<mailbox_page>,
-                                      caf::replies_to<mailbox_lookup>::with<mailbox_listing_ptr>>;
+                                      caf::replies_to<marks_query>::with<mailbox_page>,
+                                      caf::replies_to<mailbox_lookup>::with<mailbox_listing_ptr>,
+                                      // What an erasure is about, as all members will keep it.
+                                      caf::replies_to<erasure_order>::with<erasure_plan>>;
+
+/// Holds the store still for one backup at a time, and gives it out piece by piece.
+using backup_actor = caf::typed_actor<caf::replies_to<caf::open_atom>::with<backup_listing>,
+                                      // Empty: the file has no more.
+                                      caf::replies_to<backup_piece>::with<std::string>,
+                                      // It is not needed any more.
+                                      caf::replies_to<caf::close_atom, uint64_t>::with<bool>,
+                                      // Internal: lets go of one that nobody asks for.
+                                      caf::reacts_to<caf::tick_atom>>;
 
 /// Changes one user's mailbox, one change after the other.
 using mailbox_actor =
@@ -123,7 +136,9 @@ using shard_actor =
                    caf::reacts_to<caller_judge>,
                    // Why this node does not exchange events with other members as it should; empty:
                    // it does.
-                   caf::reacts_to<trouble_atom, std::string>, caf::reacts_to<config_ptr>>;
+                   caf::reacts_to<trouble_atom, std::string>, caf::reacts_to<config_ptr>,
+                   // Tells who listens to a topic, or no more.
+                   caf::reacts_to<presence_watch>>;
 
 /// Puts questions to the other members.
 using inquirer = caf::typed_actor<caf::replies_to<member_question>::with<member_answer>>;
@@ -135,6 +150,21 @@ using views_actor =
                    caf::replies_to<list_atom, std::string>::with<std::string>,
                    // Whom to ask for the other members; none: there are no others.
                    caf::reacts_to<inquirer>>;
+
+/// Says things to the other members; those that want no answer get an empty one at once.
+using messenger = caf::typed_actor<caf::replies_to<presence_word>::with<member_answer>>;
+
+/// Knows who listens to the topics of which somebody asks that.
+using presence_actor =
+  caf::typed_actor<caf::replies_to<presence_query>::with<presence_page>,
+                   caf::reacts_to<presence_interest>, caf::reacts_to<presence_roll>,
+                   caf::reacts_to<presence_step>,
+                   // Of another member, and the answer to it.
+                   caf::replies_to<presence_word>::with<std::string>, caf::reacts_to<member_link>,
+                   // Whom to talk to the other members through; none: there are no others.
+                   caf::reacts_to<messenger>, caf::reacts_to<config_ptr>,
+                   // Internal: tells what has changed.
+                   caf::reacts_to<caf::tick_atom>>;
 
 /// Owns one stream: its life and the reason of its end.
 using connection_actor = caf::typed_actor<caf::reacts_to<caf::close_atom, end_reason>>;

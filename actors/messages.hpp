@@ -1,8 +1,10 @@
 #pragma once
 
+#include "tidings/backup_source.hpp"
 #include "tidings/batch.hpp"
 #include "tidings/caller.hpp"
 #include "tidings/config.hpp"
+#include "tidings/erasure.hpp"
 #include "tidings/event_store.hpp"
 #include "tidings/mailbox.hpp"
 #include "tidings/publication.hpp"
@@ -15,6 +17,7 @@
 #include <caf/type_id.hpp>
 
 #include <array>
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -116,7 +119,8 @@ public:
   bool atomic = false; ///< store all or none
   uint32_t shard = 0;  ///< where the listener lives
   std::weak_ptr<publish_listener> listener;
-  uint64_t ticket = 0; ///< the listener's own mark
+  uint64_t ticket = 0;                           ///< the listener's own mark
+  std::chrono::steady_clock::time_point since{}; ///< when it was made; unset: not for a client here
   publish_budget budget;
   std::vector<hop> route;
   size_t next_hop = 0;
@@ -197,6 +201,7 @@ struct page_request {
   std::string mailbox_of; ///< see replay_request
   size_t limit = 100;
   bool reverse = false;
+  bool only_holders = false; ///< see read_request
 
   /// Of a page that goes on where one ended that was not answered: see `page`. What is missing
   /// behind that place is told of.
@@ -265,6 +270,13 @@ struct mailbox_page {
   lsn covered{}; ///< it shows the mailbox as of this position
 };
 
+/// Asks for what users have done with items, behind a place.
+struct marks_query {
+  std::string user;
+  lsn item{};
+  size_t limit = 100;
+};
+
 /// Asks for what a change of a mailbox is decided by.
 struct mailbox_lookup {
   std::string user;
@@ -312,7 +324,7 @@ enum class end_reason : uint8_t {
 
 const char* to_string(end_reason x) noexcept;
 
-/// One stream, for operators.
+/// One stream, open or over, for operators.
 struct connection_info {
   uint64_t id = 0;
   std::string address;
@@ -327,6 +339,12 @@ struct connection_info {
   uint64_t events = 0;
   uint64_t bytes = 0;
   uint64_t dropped = 0;
+  int64_t ended_ms = 0; ///< Unix time; 0: it is open
+  std::string reason;   ///< of its end
+
+  // Only on its own node:
+  subscription_ptr who; ///< what it asked for
+  lsn began{};          ///< it is about what came behind this
 };
 
 using connection_list = std::vector<connection_info>;
@@ -337,12 +355,27 @@ struct connection_query {
   size_t limit = 100; ///< at most as many; 0: only counts
   std::string topic;  ///< only those that get its events; empty: all
   std::string user;   ///< only those of this user; empty: of everybody
+  bool ended =
+    false; ///< those that are over, the newest first; `after`: lists older ones than that
 };
 
 struct connection_page {
-  connection_list found; ///< ascending by id
+  connection_list found; ///< ascending by id, or those that are over by time
   bool more = false;     ///< there are others behind these
   uint64_t total = 0;    ///< how many there are, before and behind `after`
+};
+
+/// What is held of the store for a backup.
+struct backup_listing {
+  uint64_t id = 0;
+  std::vector<backup_file> files;
+};
+
+/// Asks for a piece of it.
+struct backup_piece {
+  uint64_t id = 0;
+  std::string name;
+  uint64_t offset = 0;
 };
 
 /// Says who may go on reading. Any thread may ask.
@@ -361,15 +394,20 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::page)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::topics_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::topic_summaries)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::mailbox_query)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::marks_query)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::mailbox_page)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::mailbox_lookup)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::mailbox_listing_ptr)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::mailbox_order_ptr)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::mailbox_outcome)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::erasure_order)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::erasure_plan)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::end_reason)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::connection_query)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::connection_page)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::caller_judge)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::backup_listing)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::backup_piece)
 
 CAF_BEGIN_TYPE_ID_BLOCK(tidings, first_custom_type_id)
   CAF_ADD_ATOM(tidings, tidings, commit_atom, "commit")

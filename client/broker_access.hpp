@@ -16,6 +16,7 @@ struct broker_access {
   std::string token;     ///< or an API key; empty: nobody signs in
   std::string authority; ///< PEM file that the broker's certificate is checked with; empty: the
                          ///< system's
+  bool is_own = false;   ///< whoever signed its certificate: it is asked how it is
 };
 
 /// What somebody says about it on the command line or in the environment; what is empty is not

@@ -20,12 +20,6 @@ constexpr std::chrono::seconds silence_max{60};
 
 constexpr size_t answer_bytes_max = 64 * 1024 * 1024;
 
-/// Of one's own machine no proxy knows the way.
-bool is_local(std::string_view url) {
-  auto host = url.substr(url.find("://") + 3);
-  return host.starts_with("127.") || host.starts_with("localhost") || host.starts_with("[::1]");
-}
-
 std::string authorization(const std::string& token) {
   auto is_token = token.find('.') != token.npos; // API keys are digits and letters
   return (is_token ? "Authorization: Bearer " : "Authorization: ApiKey ") + token;
@@ -68,6 +62,13 @@ void http_client::begin(http_request x) {
   curl_easy_setopt(easy, CURLOPT_WRITEDATA, this);
   if (is_local(broker_.url))
     curl_easy_setopt(easy, CURLOPT_NOPROXY, "*");
+  if (request_.method)
+    curl_easy_setopt(easy, CURLOPT_CUSTOMREQUEST, request_.method);
+  curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, static_cast<long>(request_.timeout.count()));
+  if (broker_.is_own) {
+    curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, 0L);
+    curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, 0L);
+  }
   if (!broker_.authority.empty()) {
     curl_easy_setopt(easy, CURLOPT_CAINFO, broker_.authority.c_str());
     curl_easy_setopt(easy, CURLOPT_CAPATH, nullptr);
@@ -186,6 +187,11 @@ result<http_answer> http_client::ask(http_request x) {
   }
   answer.status = status();
   return answer;
+}
+
+bool is_local(std::string_view url) noexcept {
+  auto host = url.substr(url.find("://") + 3);
+  return host.starts_with("127.") || host.starts_with("localhost") || host.starts_with("[::1]");
 }
 
 std::string percent_encode(std::string_view text) {

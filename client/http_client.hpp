@@ -20,6 +20,8 @@ struct http_request {
   std::vector<std::string> fields = {}; ///< `Name: value`
   std::optional<std::string> body = {}; ///< to be posted
   bool is_last = false;                 ///< the connection is closed behind the answer
+  const char* method = nullptr;         ///< nullptr: POST with a body, else GET
+  std::chrono::milliseconds timeout{0}; ///< for all of it; 0: as long as bytes move
 };
 
 struct http_answer {
@@ -104,6 +106,9 @@ private:
   bool active_ = false;
   bool has_connected_ = false;
 };
+
+/// Whether a URL looks like one of this machine, to which no proxy knows the way.
+bool is_local(std::string_view url) noexcept;
 
 /// The text as it may stand in a path or query.
 std::string percent_encode(std::string_view text);

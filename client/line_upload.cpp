@@ -18,7 +18,7 @@ constexpr size_t upload_bytes_max = 4 * 1024 * 1024;
 /// What an answer says about one line of an upload that was not stored.
 struct refusal {
   size_t index;
-  bool passing; // the same line can be sent again
+  int status;
   std::string detail;
 };
 
@@ -45,9 +45,8 @@ upload_answer parse(std::string_view text) {
       x.is_summed_up = true;
       x.lacks_refusals = said["summary"].value("refused_unlisted", 0) != 0;
     } else {
-      auto status = said.value("status", 400);
       x.refusals.push_back(
-        {said.value("index", size_t{0}), status == 429 || status >= 500, said.value("detail", "")});
+        {said.value("index", size_t{0}), said.value("status", 400), said.value("detail", "")});
     }
   }
   return x;
@@ -55,13 +54,9 @@ upload_answer parse(std::string_view text) {
 
 } // namespace
 
-void line_upload::add(const std::string& data) {
-  ++count_;
-  auto event = writer_.write(data, key_ + '-' + std::to_string(count_));
-  if (!event)
-    return refuse(count_, event.error().detail);
-  bytes_ += event->size() + 1;
-  lines_.push_back({count_, *std::move(event)});
+void line_upload::add(uint64_t number, std::string event) {
+  bytes_ += event.size() + 1;
+  lines_.push_back({number, std::move(event)});
 }
 
 bool line_upload::is_full() const noexcept {
@@ -69,42 +64,80 @@ bool line_upload::is_full() const noexcept {
 }
 
 status line_upload::send() {
-  patience left;
-  while (!lines_.empty()) {
-    std::string body;
-    body.reserve(bytes_);
-    for (auto& x : lines_)
-      (body += x.event) += '\n';
-    auto answer = post_events(http_, body, "application/x-ndjson");
-    if (!answer)
-      return answer.error();
-    auto before = lines_.size();
-    settle(answer->body);
-    if (lines_.size() < before)
-      left.renew();
-    if (!lines_.empty() && !left.wait({}))
-      return failure{errc::overloaded, http_.url() + " does not take the events from line "
-                                         + std::to_string(lines_.front().number) + " on"};
-  }
+  auto why = begin_send();
+  return why ? why : finish();
+}
+
+status line_upload::begin_send() {
+  if (auto why = finish())
+    return why;
   bytes_ = 0;
+  if (!lines_.empty())
+    under_way_ = std::async(std::launch::async, [this, x = std::exchange(lines_, {})]() mutable {
+      return deliver(std::move(x));
+    });
   return std::nullopt;
 }
 
-void line_upload::settle(const std::string& answer) {
+status line_upload::finish() {
+  if (!under_way_.valid())
+    return std::nullopt;
+  auto x = under_way_.get();
+  published_ += x.published;
+  expired_ += x.expired;
+  for (auto& [number, why] : x.refused)
+    refuse(number, why);
+  return x.failed;
+}
+
+line_upload::outcome line_upload::deliver(std::vector<line> lines) const {
+  outcome x;
+  patience left;
+  while (!lines.empty()) {
+    size_t bytes = 0;
+    for (auto& line : lines)
+      bytes += line.event.size() + 1;
+    std::string body;
+    body.reserve(bytes);
+    for (auto& line : lines)
+      (body += line.event) += '\n';
+    auto answer = ask_patiently(http_, {.target = target_,
+                                        .fields = {"Content-Type: application/x-ndjson"},
+                                        .body = std::move(body)});
+    if (!answer) {
+      x.failed = answer.error();
+      return x;
+    }
+    auto before = lines.size();
+    settle(lines, answer->body, x);
+    if (lines.size() < before)
+      left.renew();
+    if (!lines.empty() && !left.wait({})) {
+      x.failed = failure{errc::overloaded, http_.url() + " does not take the events from line "
+                                             + std::to_string(lines.front().number) + " on"};
+      return x;
+    }
+  }
+  return x;
+}
+
+void line_upload::settle(std::vector<line>& lines, const std::string& answer, outcome& to) {
   auto x = parse(answer);
-  if (x.lacks_refusals || (!x.is_summed_up && x.results != lines_.size()))
+  if (x.lacks_refusals || (!x.is_summed_up && x.results != lines.size()))
     return; // all again: what is stored will not be stored twice
-  auto sent = std::exchange(lines_, {});
+  auto sent = std::exchange(lines, {});
   for (auto& said : x.refusals) {
     if (said.index >= sent.size())
       continue;
     auto& line = sent[said.index];
-    if (said.passing)
-      lines_.push_back(std::move(line));
+    if (said.status == 429 || said.status >= 500) // the same line can be sent again
+      lines.push_back(std::move(line));
+    else if (said.status == 404)
+      ++to.expired;
     else
-      refuse(line.number, said.detail);
+      to.refused.emplace_back(line.number, std::move(said.detail));
   }
-  published_ += sent.size() - x.refusals.size();
+  to.published += sent.size() - x.refusals.size();
 }
 
 void line_upload::refuse(uint64_t number, const std::string& why) {

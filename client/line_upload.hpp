@@ -1,35 +1,43 @@
 #pragma once
 
-#include "client/event_writer.hpp"
 #include "client/http_client.hpp"
 
 #include <cstdint>
 #include <functional>
+#include <future>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace tidings::client {
 
-/// Publishes lines, an event each, in uploads that can be repeated: every line has a key.
+/// Publishes events line by line, in uploads that can be repeated: every event has a key.
 class line_upload {
 public:
   using refusal_handler = std::function<void(uint64_t line, const std::string& why)>;
 
-  /// @param key begins the keys of all lines
+  /// @param target path that takes them
   /// @param tell hears of each line that is refused
-  line_upload(http_client& http, event_writer writer, std::string key, refusal_handler tell)
-    : http_(http), writer_(std::move(writer)), key_(std::move(key)), tell_(std::move(tell)) {
+  line_upload(http_client& http, std::string target, refusal_handler tell)
+    : http_(http), target_(std::move(target)), tell_(std::move(tell)) {
     // nop
   }
 
-  /// Takes the next line, which `send` publishes.
-  void add(const std::string& data);
+  /// Takes the event of a line, which `send` publishes.
+  void add(uint64_t number, std::string event);
+
+  /// Takes note of a line that cannot be sent.
+  void refuse(uint64_t number, const std::string& why);
 
   /// Whether it is time to send.
   bool is_full() const noexcept;
 
   /// Publishes what was added. Fails if the broker takes nothing any more.
   status send();
+
+  /// The same without waiting for the answer: more can be added meanwhile. Waits for the answer to
+  /// what was sent before, and fails if that failed.
+  status begin_send();
 
   uint64_t published() const noexcept {
     return published_;
@@ -39,25 +47,43 @@ public:
     return refused_;
   }
 
+  /// Events of another broker that have expired since they were there.
+  uint64_t expired() const noexcept {
+    return expired_;
+  }
+
 private:
   struct line {
     uint64_t number;
     std::string event;
   };
 
-  /// Counts and tells what became of the lines, and keeps those that have to be sent again.
-  void settle(const std::string& answer);
-  void refuse(uint64_t number, const std::string& why);
+  /// What has become of lines that were sent.
+  struct outcome {
+    status failed;
+    uint64_t published = 0;
+    uint64_t expired = 0;
+    std::vector<std::pair<uint64_t, std::string>> refused; ///< number and reason
+  };
+
+  /// Sends lines until the broker has decided about each.
+  outcome deliver(std::vector<line> lines) const;
+
+  /// Takes note of what an answer says, and leaves those lines that have to be sent again.
+  static void settle(std::vector<line>& lines, const std::string& answer, outcome& to);
+
+  /// Waits for the answer to what is under way.
+  status finish();
 
   http_client& http_;
-  event_writer writer_;
-  std::string key_;
+  std::string target_;
   refusal_handler tell_;
-  std::vector<line> lines_;
+  std::vector<line> lines_; // to be sent
   size_t bytes_ = 0;
-  uint64_t count_ = 0;
   uint64_t published_ = 0;
   uint64_t refused_ = 0;
+  uint64_t expired_ = 0;
+  std::future<outcome> under_way_; // uses the client: the last to come, and the first to go
 };
 
 } // namespace tidings::client

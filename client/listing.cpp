@@ -11,6 +11,15 @@ namespace {
 
 using nlohmann::ordered_json;
 
+/// The place behind a page; empty: it was the last.
+std::string place_behind(const ordered_json& page, const std::string& entries) {
+  if (page.value("more", false) && !page.at(entries).empty())
+    return text_of(page.at(entries).back(), "id");
+  return text_of(page, "next");
+}
+
+} // namespace
+
 std::string to_cell(const ordered_json& x) {
   if (x.is_null())
     return "-";
@@ -23,15 +32,6 @@ std::string to_cell(const ordered_json& x) {
     all += (all.empty() ? "" : ",") + to_cell(one);
   return all;
 }
-
-/// The place behind a page; empty: it was the last.
-std::string place_behind(const ordered_json& page, const std::string& entries) {
-  if (page.value("more", false) && !page.at(entries).empty())
-    return text_of(page.at(entries).back(), "id");
-  return text_of(page, "next");
-}
-
-} // namespace
 
 result<ordered_json> ask_for_object(http_client& http, http_request x) {
   auto answer = http.ask(std::move(x));

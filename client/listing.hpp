@@ -23,6 +23,9 @@ struct listing {
   std::string next; ///< parameter that asks for the page behind a place; empty: there is one page
 };
 
+/// A value as a table shows it.
+std::string to_cell(const nlohmann::ordered_json& x);
+
 /// Prints all of it: a table for people, or each entry as a line of JSON.
 status print(const listing& x, http_client& http, bool as_json, std::ostream& out);
 

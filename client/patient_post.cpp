@@ -26,18 +26,23 @@ void patience::renew() {
   *this = {};
 }
 
-result<http_answer> post_events(http_client& http, const std::string& body,
-                                const char* media_type) {
+result<http_answer> ask_patiently(http_client& http, const http_request& x) {
   patience left;
   for (;;) {
-    auto answer = http.ask(
-      {.target = "/events", .fields = {std::string{"Content-Type: "} + media_type}, .body = body});
+    auto answer = http.ask(x);
     if (answer && answer->status < 300)
       return answer;
     auto why = answer ? refusal_of(http.url(), *answer) : answer.error();
     if (!may_pass(why) || !http.has_connected() || !left.wait(http.retry_after()))
       return why;
   }
+}
+
+result<http_answer> post_events(http_client& http, const std::string& body,
+                                const char* media_type) {
+  return ask_patiently(
+    http,
+    {.target = "/events", .fields = {std::string{"Content-Type: "} + media_type}, .body = body});
 }
 
 } // namespace tidings::client

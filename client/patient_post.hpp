@@ -24,8 +24,11 @@ private:
   back_off pace_;
 };
 
-/// Posts events to the broker until it has taken or refused them, over broken connections too:
-/// they need keys. Fails at once if the broker has never been reached.
+/// Asks until the broker gives a good answer or refuses for good, over broken connections too.
+/// Fails at once if the broker has never been reached.
+result<http_answer> ask_patiently(http_client& http, const http_request& x);
+
+/// Posts events to the broker until it has taken or refused them, in the same way: they need keys.
 result<http_answer> post_events(http_client& http, const std::string& body, const char* media_type);
 
 } // namespace tidings::client

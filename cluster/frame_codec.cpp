@@ -19,7 +19,7 @@ constexpr size_t checksum_at = 8;
 constexpr size_t name_max = 255;
 
 /// The least that one of them takes in a payload: more than so many cannot be in it.
-constexpr size_t origin_head_bytes_min = 8 + 1 + 1 + 8;
+constexpr size_t log_head_bytes_min = 8 + 1 + 1 + 8;
 constexpr size_t replica_bytes_min = 4 + 8 + 1;
 
 bool is_line(std::string_view x, size_t bytes_max) noexcept {
@@ -192,7 +192,7 @@ private:
     varint(x.sequence);
   }
 
-  void put(const origin_head& x) {
+  void put(const log_head& x) {
     u64(x.node);
     put(x.at);
     u64(x.chain);
@@ -271,7 +271,7 @@ public:
     out.sequence = varint();
   }
 
-  void take(origin_head& out) noexcept {
+  void take(log_head& out) noexcept {
     out.node = u64();
     take(out.at);
     out.chain = u64();
@@ -312,7 +312,7 @@ void take(reader& in, goodbye& x) {
 
 void take(reader& in, heads& x) {
   x.complete = in.boolean();
-  x.origins.resize(in.count(origins_max, origin_head_bytes_min));
+  x.origins.resize(in.count(origins_max, log_head_bytes_min));
   for (auto& y : x.origins)
     in.take(y);
 }

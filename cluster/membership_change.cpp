@@ -9,15 +9,14 @@ namespace tidings::cluster {
 
 namespace {
 
-const origin_head* head_of(const std::vector<origin_head>& xs, uint64_t node) {
+const log_head* head_of(const std::vector<log_head>& xs, uint64_t node) {
   auto i = std::find_if(xs.begin(), xs.end(), [&](auto& x) { return x.node == node; });
   return i != xs.end() ? &*i : nullptr;
 }
 
 } // namespace
 
-uint64_t records_lacking(const std::vector<origin_head>& wanted,
-                         const std::vector<origin_head>& there) {
+uint64_t records_lacking(const std::vector<log_head>& wanted, const std::vector<log_head>& there) {
   auto n = uint64_t{0};
   for (auto& x : wanted) {
     auto has = head_of(there, x.node);
@@ -30,8 +29,8 @@ uint64_t records_lacking(const std::vector<origin_head>& wanted,
 
 result<membership_change> membership_change::begin(const membership& present,
                                                    const change_request& what,
-                                                   const std::vector<member_state>& others,
-                                                   const std::vector<origin_head>& own,
+                                                   const std::vector<member_progress>& others,
+                                                   const std::vector<log_head>& own,
                                                    int64_t deadline_ms) {
   auto list =
     what.is_removal ? without_member(present, what.member.name) : with_member(present, what.member);
@@ -62,9 +61,8 @@ result<membership_change> membership_change::begin(const membership& present,
   return x;
 }
 
-membership_change::step membership_change::next(const std::vector<member_state>& others,
-                                                const std::vector<origin_head>& own,
-                                                int64_t now_ms) {
+membership_change::step membership_change::next(const std::vector<member_progress>& others,
+                                                const std::vector<log_head>& own, int64_t now_ms) {
   auto is_late = now_ms >= deadline_ms_;
   switch (phase_) {
     case phase::fresh:
@@ -94,7 +92,9 @@ membership_change::step membership_change::next(const std::vector<member_state>&
       return step::commit;
     }
     case phase::telling: {
-      auto is_waited_for = [&](const member_state& x) { return x.linked && untold_.count(x.name); };
+      auto is_waited_for = [&](const member_progress& x) {
+        return x.linked && untold_.count(x.name);
+      };
       if (!is_late && std::any_of(others.begin(), others.end(), is_waited_for))
         return step::wait;
       phase_ = phase::over;
@@ -106,7 +106,7 @@ membership_change::step membership_change::next(const std::vector<member_state>&
   return step::finished;
 }
 
-void membership_change::drained(const std::vector<origin_head>& heads) {
+void membership_change::drained(const std::vector<log_head>& heads) {
   if (phase_ != phase::draining)
     return;
   await(heads);
@@ -122,10 +122,10 @@ change_outcome membership_change::outcome() const {
   return {refused_, list_, {untold_.begin(), untold_.end()}};
 }
 
-void membership_change::await(const std::vector<origin_head>& heads) {
+void membership_change::await(const std::vector<log_head>& heads) {
   for (auto& x : heads) {
     auto i = std::find_if(awaited_.begin(), awaited_.end(),
-                          [&](const origin_head& known) { return known.node == x.node; });
+                          [&](const log_head& known) { return known.node == x.node; });
     if (i == awaited_.end())
       awaited_.push_back(x);
     else if (i->at < x.at)

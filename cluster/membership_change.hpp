@@ -28,15 +28,14 @@ struct change_outcome {
 };
 
 /// Another member, as this node sees it at a moment.
-struct member_state {
+struct member_progress {
   std::string name;
   bool linked = false;
-  std::vector<origin_head> heads; ///< what it has on disk
+  std::vector<log_head> heads; ///< what it has on disk
 };
 
 /// How many of the wanted records are not there; at least.
-uint64_t records_lacking(const std::vector<origin_head>& wanted,
-                         const std::vector<origin_head>& there);
+uint64_t records_lacking(const std::vector<log_head>& wanted, const std::vector<log_head>& there);
 
 /// One change of the list of members on its way, on the node that makes it. Plain logic: its owner
 /// asks what is to be done next, and tells what happened.
@@ -58,15 +57,15 @@ public:
   /// linked.
   /// @param others all members but this node
   static result<membership_change> begin(const membership& present, const change_request& what,
-                                         const std::vector<member_state>& others,
-                                         const std::vector<origin_head>& own, int64_t deadline_ms);
+                                         const std::vector<member_progress>& others,
+                                         const std::vector<log_head>& own, int64_t deadline_ms);
 
-  step next(const std::vector<member_state>& others, const std::vector<origin_head>& own,
+  step next(const std::vector<member_progress>& others, const std::vector<log_head>& own,
             int64_t now_ms);
 
   /// The member that leaves takes nothing more.
   /// @param heads what it has on disk
-  void drained(const std::vector<origin_head>& heads);
+  void drained(const std::vector<log_head>& heads);
 
   /// A member has the new list on disk.
   void told(const std::string& member);
@@ -86,15 +85,15 @@ private:
 
   membership_change() = default;
 
-  void await(const std::vector<origin_head>& heads);
+  void await(const std::vector<log_head>& heads);
   step refuse(std::string detail);
 
   membership list_;
   std::string member_;
   int64_t deadline_ms_ = 0;
   phase phase_ = phase::fresh;
-  bool drained_ = false;             // the member that leaves takes nothing more, for a while
-  std::vector<origin_head> awaited_; // what all that stay must have
+  bool drained_ = false;          // the member that leaves takes nothing more, for a while
+  std::vector<log_head> awaited_; // what all that stay must have
   std::set<std::string> untold_;
   std::optional<failure> refused_;
 };

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "tidings/position.hpp"
+#include "tidings/replica.hpp"
 
 #include <cstdint>
 #include <string>
@@ -11,23 +12,11 @@
 /// short form of its id.
 namespace tidings::cluster {
 
-/// How far somebody has the records of one node.
-struct origin_head {
-  uint64_t node = 0;
-  origin_position at; ///< of the last record; everything before it is there, or known to be gone
-
-  /// Hash over that record and all before it of the same incarnation. 0: not known, because that
-  /// record is gone.
-  uint64_t chain = 0;
-
-  bool operator==(const origin_head&) const = default;
-};
-
 /// What the sender has on disk: at the beginning all of it, then what changed, and from time to
 /// time all of it again.
 struct heads {
   bool complete = false;
-  std::vector<origin_head> origins;
+  std::vector<log_head> origins;
 
   bool operator==(const heads&) const = default;
 };
@@ -55,22 +44,6 @@ struct credit {
   bool operator==(const credit&) const = default;
 };
 
-/// One record as it travels. `bytes` are the same on every node.
-struct replica {
-  origin_position at;
-
-  /// Of the first record of an incarnation: the last one of the node before it. Else (0, 0).
-  origin_position follows;
-
-  uint64_t chain = 0;
-
-  /// Empty: the record has expired, and only its place is left. The place of the first record of an
-  /// incarnation is never forgotten, because it tells who has more than its node went on from.
-  std::string bytes;
-
-  bool operator==(const replica&) const = default;
-};
-
 /// Records of one node, in order and without a hole.
 struct data {
   uint64_t node = 0;
@@ -82,7 +55,7 @@ struct data {
 /// The sender has forgotten the records of a node up to and including `at`, which it would have had
 /// to send: they have expired. All of one incarnation.
 struct forgotten {
-  origin_head up_to;
+  log_head up_to;
 
   bool operator==(const forgotten&) const = default;
 };

@@ -25,7 +25,7 @@ bool origin_intake::end(bool refused) noexcept {
   return true;
 }
 
-void origin_intake::set_head(const origin_head& x) noexcept {
+void origin_intake::set_head(const log_head& x) noexcept {
   head_ = x;
   if (works_ == 0 || accepted_.at < x.at)
     accepted_ = x;

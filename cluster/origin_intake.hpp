@@ -8,7 +8,7 @@
 namespace tidings::cluster {
 
 /// Whether both name the same record, but not the same one.
-constexpr bool forks(const origin_head& x, const origin_head& y) noexcept {
+constexpr bool forks(const log_head& x, const log_head& y) noexcept {
   return x.at == y.at && x.chain != y.chain && x.chain != 0 && y.chain != 0;
 }
 
@@ -25,17 +25,17 @@ enum class fit : uint8_t {
 /// record.
 class origin_intake {
 public:
-  explicit origin_intake(const origin_head& on_disk) : head_(on_disk), accepted_(on_disk) {
+  explicit origin_intake(const log_head& on_disk) : head_(on_disk), accepted_(on_disk) {
     // nop
   }
 
   /// The last one that is on disk.
-  const origin_head& head() const noexcept {
+  const log_head& head() const noexcept {
     return head_;
   }
 
   /// The last one that has been given to the store; what comes has to continue it.
-  const origin_head& accepted() const noexcept {
+  const log_head& accepted() const noexcept {
     return accepted_;
   }
 
@@ -59,7 +59,7 @@ public:
   }
 
   /// `x` is going to be appended to the work that `begin` counts.
-  void accept(const origin_head& x) noexcept {
+  void accept(const log_head& x) noexcept {
     accepted_ = x;
   }
 
@@ -75,11 +75,11 @@ public:
   bool end(bool refused) noexcept;
 
   /// The store has the records up to `x` on disk.
-  void set_head(const origin_head& x) noexcept;
+  void set_head(const log_head& x) noexcept;
 
 private:
-  origin_head head_;
-  origin_head accepted_;
+  log_head head_;
+  log_head accepted_;
   origin_position superseded_after_;
   uint64_t superseded_by_ = 0;
   size_t works_ = 0;

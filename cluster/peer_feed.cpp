@@ -45,7 +45,7 @@ action::read peer_feed::begin(uint64_t node, const origin_position& after,
 }
 
 std::optional<message> peer_feed::take(std::vector<replica> records,
-                                       const std::optional<origin_head>& forgotten) {
+                                       const std::optional<log_head>& forgotten) {
   auto node = reading_->node;
   auto after = reading_->after;
   reading_.reset();

@@ -51,7 +51,7 @@ public:
   /// The read has brought this.
   /// @returns what is to be sent: nothing if the peer does not want it any more
   std::optional<message> take(std::vector<replica> records,
-                              const std::optional<origin_head>& forgotten);
+                              const std::optional<log_head>& forgotten);
 
   int64_t credit() const noexcept {
     return credit_;

@@ -8,7 +8,7 @@
 
 namespace tidings::cluster {
 
-replicator::replicator(uint64_t self, uint64_t incarnation, const std::vector<origin_head>& on_disk,
+replicator::replicator(uint64_t self, uint64_t incarnation, const std::vector<log_head>& on_disk,
                        uint64_t members_version, const std::vector<uint64_t>& members,
                        replicator_settings settings, int64_t now_ms, retirements retired)
   : self_(self),
@@ -73,15 +73,6 @@ void replicator::close(link_id link, link_fault reason) {
   link_down(link);
 }
 
-void replicator::set_congested(link_id link, bool congested) {
-  auto i = peers_.find(link);
-  if (i == peers_.end())
-    return;
-  i->second.congested = congested;
-  grant(link, i->second);
-  feed(link, i->second);
-}
-
 void replicator::set_members(uint64_t version, const std::vector<uint64_t>& members) {
   if (version <= members_version_)
     return;
@@ -102,7 +93,7 @@ void replicator::tick(int64_t now_ms) {
   for (auto& [node, x] : origins_)
     choose_source(node, x);
   for (auto& [link, x] : peers_) {
-    if (now_ms_ >= x.next_heads_ms && !x.congested)
+    if (now_ms_ >= x.next_heads_ms)
       send_heads(link, x);
     feed(link, x);
   }
@@ -137,7 +128,7 @@ void replicator::handle(link_id link, heads& x) {
   feed(link, from);
 }
 
-void replicator::learn_head(peer& from, const origin_head& x) {
+void replicator::learn_head(peer& from, const log_head& x) {
   auto to = find_or_add_origin(x.node);
   if (!to)
     return;
@@ -200,7 +191,7 @@ uint64_t replicator::accept(link_id link, data& x, origin& to) {
       obstacle = &record;
       break;
     }
-    to.intake.accept(origin_head{x.node, record.at, record.chain});
+    to.intake.accept(log_head{x.node, record.at, record.chain});
     next.push_back(std::move(record));
   }
   note_named(x.node, to);
@@ -276,7 +267,7 @@ ticket replicator::begin_work(origin& to, const work& x, bool takes_away) {
   return result;
 }
 
-void replicator::stored(const std::vector<origin_head>& changed, const std::vector<ticket>& done) {
+void replicator::stored(const std::vector<log_head>& changed, const std::vector<ticket>& done) {
   for (auto& x : changed) {
     auto to = find_or_add_origin(x.node);
     if (!to)
@@ -353,7 +344,7 @@ void replicator::settle(ticket done, bool refused) {
 }
 
 void replicator::read_done(ticket work, std::vector<replica> records,
-                           const std::optional<origin_head>& forgotten) {
+                           const std::optional<log_head>& forgotten) {
   for (auto& [link, x] : peers_)
     if (x.feed.awaits(work)) {
       if (auto answer = x.feed.take(std::move(records), forgotten))
@@ -371,13 +362,13 @@ void replicator::send(link_id link, message what) {
 
 void replicator::send_heads(link_id link, peer& to) {
   constexpr size_t most = 1'000; // a frame holds few more
-  std::vector<origin_head> all;
+  std::vector<log_head> all;
   for (auto& [node, x] : origins_)
     if (x.intake.head().at != origin_position{})
       all.push_back(x.intake.head());
   // The first message is what joining and acknowledging look at.
   std::stable_partition(all.begin(), all.end(),
-                        [this](const origin_head& x) { return members_.count(x.node) > 0; });
+                        [this](const log_head& x) { return members_.count(x.node) > 0; });
   to.unsent.clear();
   to.next_heads_ms = now_ms_ + settings_.heads_interval_ms;
   for (size_t i = 0; i == 0 || i < all.size(); i += most) {
@@ -392,15 +383,13 @@ void replicator::grant(link_id link, peer& to) {
   // Not for every record: when an eighth of the window is free again, or all of it.
   auto window = static_cast<int64_t>(settings_.window_bytes);
   auto all = to.allowed + to.grant_later >= window;
-  if (to.congested || to.grant_later <= 0 || (to.grant_later < window / 8 && !all))
+  if (to.grant_later <= 0 || (to.grant_later < window / 8 && !all))
     return;
   to.allowed += to.grant_later;
   send(link, credit{static_cast<uint64_t>(std::exchange(to.grant_later, 0))});
 }
 
 void replicator::feed(link_id link, peer& to) {
-  if (to.congested)
-    return;
   if (!to.unsent.empty()) {
     heads news;
     for (auto node : to.unsent)
@@ -428,7 +417,7 @@ void replicator::raise(const action::raise& x) {
   actions_.emplace_back(x);
 }
 
-void replicator::check_fork(const origin_head& theirs, origin& to, uint64_t peer) {
+void replicator::check_fork(const log_head& theirs, origin& to, uint64_t peer) {
   if (forks(to.intake.head(), theirs))
     set_fork(theirs.node, to, theirs.at, peer);
 }
@@ -499,10 +488,10 @@ replicator::origin* replicator::find_or_add_origin(uint64_t node) {
   constexpr size_t most = 100'000; // ever
   if (origins_.size() >= most)
     return nullptr;
-  return &origins_.emplace(node, origin_head{node, {}, 0}).first->second;
+  return &origins_.emplace(node, log_head{node, {}, 0}).first->second;
 }
 
-const origin_head* replicator::head_of(const peer& x, uint64_t node) {
+const log_head* replicator::head_of(const peer& x, uint64_t node) {
   auto i = x.heads.find(node);
   return i == x.heads.end() ? nullptr : &i->second;
 }

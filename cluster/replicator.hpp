@@ -61,7 +61,7 @@ public:
   /// @param incarnation of this start; higher than all before it
   /// @param on_disk what the store has, this node's own records included
   /// @param members ids of all configured nodes, this one included
-  replicator(uint64_t self, uint64_t incarnation, const std::vector<origin_head>& on_disk,
+  replicator(uint64_t self, uint64_t incarnation, const std::vector<log_head>& on_disk,
              uint64_t members_version, const std::vector<uint64_t>& members,
              replicator_settings settings, int64_t now_ms, retirements retired = {});
 
@@ -72,16 +72,13 @@ public:
 
   void link_down(link_id link);
 
-  /// The bytes that wait to go out are many (or few again): only what must be is sent meanwhile.
-  void set_congested(link_id link, bool congested);
-
   /// A message came. Those of links that are not up are ignored, and so are requests and responses.
   void receive(link_id link, message what);
 
   /// The store synced a commit.
   /// @param changed the new heads of all nodes that it has changed, this one included
   /// @param done what has been asked for and is now done
-  void stored(const std::vector<origin_head>& changed, const std::vector<ticket>& done = {});
+  void stored(const std::vector<log_head>& changed, const std::vector<ticket>& done = {});
 
   /// The store did not do what it was asked to.
   void refused(ticket work, refusal reason);
@@ -91,7 +88,7 @@ public:
   /// the
   ///   same incarnation that is gone. Then there are no records.
   void read_done(ticket work, std::vector<replica> records,
-                 const std::optional<origin_head>& forgotten = std::nullopt);
+                 const std::optional<log_head>& forgotten = std::nullopt);
 
   /// A newer list of members. One with a lower version than the present one is ignored.
   void set_members(uint64_t version, const std::vector<uint64_t>& members);
@@ -134,11 +131,10 @@ private:
   struct peer {
     uint64_t node = 0;
     bool heard = false;
-    bool congested = false;
-    std::map<uint64_t, origin_head> heads; // what it has on disk, by node
-    peer_feed feed;                        // what goes out
-    int64_t allowed = 0;                   // bytes that it may still send
-    int64_t grant_later = 0;               // bytes that are free and not granted yet
+    std::map<uint64_t, log_head> heads; // what it has on disk, by node
+    peer_feed feed;                     // what goes out
+    int64_t allowed = 0;                // bytes that it may still send
+    int64_t grant_later = 0;            // bytes that are free and not granted yet
     uint64_t bytes_received = 0;
     std::set<uint64_t> unsent;          // nodes whose new head it has to be told
     int64_t next_heads_ms = 0;          // when it is to be told all of them
@@ -146,7 +142,7 @@ private:
   };
 
   struct origin {
-    explicit origin(const origin_head& on_disk) : intake(on_disk) {
+    explicit origin(const log_head& on_disk) : intake(on_disk) {
       // nop
     }
 
@@ -175,7 +171,7 @@ private:
   void handle(link_id link, forgotten& x);
   void handle(link_id link, request& x);
   void handle(link_id link, response& x);
-  void learn_head(peer& from, const origin_head& x);
+  void learn_head(peer& from, const log_head& x);
   uint64_t accept(link_id link, data& x, origin& to);
   void meet(const replica& x, fit how, uint64_t peer, uint64_t node, origin& to);
 
@@ -217,13 +213,13 @@ private:
 
   // What follows from it.
   void raise(const action::raise& x);
-  void check_fork(const origin_head& theirs, origin& to, uint64_t peer);
+  void check_fork(const log_head& theirs, origin& to, uint64_t peer);
   void set_fork(uint64_t node, origin& x, const origin_position& at, uint64_t peer);
   bool check_reuse(uint64_t node, const origin_position& at, uint64_t peer);
   void check_joined();
   void check_quorum();
   origin* find_or_add_origin(uint64_t node);
-  static const origin_head* head_of(const peer& x, uint64_t node);
+  static const log_head* head_of(const peer& x, uint64_t node);
   peer_status status_of(uint64_t node) const;
 
   uint64_t self_;

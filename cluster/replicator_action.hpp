@@ -84,7 +84,7 @@ struct store {
 /// but is not read for others any more. Answered like `store`.
 struct store_forgotten {
   ticket work{};
-  origin_head up_to;
+  log_head up_to;
   origin_position after; ///< what the last one before them is, or the work is to be refused
 };
 

@@ -14,18 +14,18 @@ namespace tidings::cluster {
 struct peer_status {
   uint64_t node = 0;
   bool linked = false;
-  bool heard = false;             ///< its heads are known
-  std::vector<origin_head> heads; ///< what it has on disk
-  uint64_t lag = 0;               ///< records that this node has and it has not; at least
-  uint64_t credit = 0;            ///< bytes that it takes from us now
-  uint64_t bytes_sent = 0;        ///< of records, over this link
-  uint64_t bytes_received = 0;    ///< of records, over this link
+  bool heard = false;          ///< its heads are known
+  std::vector<log_head> heads; ///< what it has on disk
+  uint64_t lag = 0;            ///< records that this node has and it has not; at least
+  uint64_t credit = 0;         ///< bytes that it takes from us now
+  uint64_t bytes_sent = 0;     ///< of records, over this link
+  uint64_t bytes_received = 0; ///< of records, over this link
 };
 
 /// The records of one node.
 struct origin_status {
   uint64_t node = 0;
-  origin_head head;               ///< on disk here
+  log_head head;                  ///< on disk here
   std::optional<uint64_t> source; ///< the peer they come from
   uint64_t lag = 0; ///< records that some linked peer has and this node has not; at least
   bool forked = false;

@@ -1,12 +1,12 @@
 #include "tidings/batch.hpp"
 
+#include "tidings/chunk_coding.hpp"
 #include "tidings/cursor.hpp"
 #include "tidings/sse.hpp"
 #include "tidings/text.hpp"
 #include "tidings/units.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 namespace tidings {
 
@@ -70,13 +70,6 @@ size_t payload_bytes(const event& x) noexcept {
   if (x.mail)
     sum += x.mail->title.size() + x.mail->message.size();
   return sum;
-}
-
-void append_chunk_head(std::string& out, size_t size) {
-  char digits[16];
-  auto end = std::to_chars(digits, digits + sizeof digits, size, 16).ptr;
-  out.append(digits, end);
-  out += "\r\n";
 }
 
 } // namespace
@@ -182,8 +175,9 @@ void append_wire(std::string& out, wire_format format, const envelope& x) {
   }
 }
 
-committed_batch::committed_batch(cursor before, bool is_member, std::vector<record> records)
-  : before_(std::move(before)), is_member_(is_member), records_(std::move(records)) {
+committed_batch::committed_batch(cursor before, bool is_member, std::vector<record> records,
+                                 std::chrono::steady_clock::time_point since)
+  : before_(std::move(before)), is_member_(is_member), records_(std::move(records)), since_(since) {
   end_ = cursor_at(records_.size() - 1);
   // Once as records and about once as bytes for the wire.
   constexpr size_t wire_overhead = 64;
@@ -242,11 +236,11 @@ void committed_batch::encode(wire_format format, encoded& to) const {
                    x.time_ms, what.expires_at_ms, what.mail ? &mail : nullptr});
     span at{};
     at.chunk_begin = here();
-    append_chunk_head(to.bytes, frame.size());
+    chunk_coding::append_head(to.bytes, frame.size());
     at.frame_begin = here();
     to.bytes += frame;
     at.frame_end = here();
-    to.bytes += "\r\n";
+    to.bytes += chunk_coding::end_of_chunk;
     at.chunk_end = here();
     to.spans.push_back(at);
   }

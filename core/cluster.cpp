@@ -1,5 +1,5 @@
 #include "tidings/config.hpp"
-#include "tidings/units.hpp"
+#include "tidings/listen_address.hpp"
 
 #include <algorithm>
 
@@ -22,11 +22,8 @@ std::optional<cluster_member> parse_member(std::string_view text) {
   if (equals == std::string_view::npos || !is_member_name(text.substr(0, equals)))
     return std::nullopt;
   auto address = text.substr(equals + 1);
-  auto colon = address.rfind(':');
-  if (colon == std::string_view::npos || colon == 0)
-    return std::nullopt;
-  auto port = parse_unsigned(address.substr(colon + 1));
-  if (!port || *port == 0 || *port > 65'535)
+  auto parts = split_address(address);
+  if (!parts || parts->second == 0)
     return std::nullopt;
   return cluster_member{std::string{text.substr(0, equals)}, std::string{address}};
 }

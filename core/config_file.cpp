@@ -1,6 +1,7 @@
 #include "config_file.hpp"
 
 #include "near_miss.hpp"
+#include "table_arrays.hpp"
 #include "tidings/text.hpp"
 #include "tidings/text_file.hpp"
 
@@ -14,13 +15,6 @@
 namespace tidings {
 
 namespace {
-
-// Tables that stand in arrays.
-constexpr std::string_view rule_section = "topic";
-constexpr std::string_view key_section = "auth.key";
-constexpr std::string_view api_key_section = "auth.api-key";
-constexpr std::string_view profile_section = "profile";
-constexpr std::string_view schema_section = "schema";
 
 /// The value as a setting reads it, or nothing if TOML has another type for such values.
 std::optional<std::string> to_text(value_kind kind, const toml::node& x) {
@@ -72,9 +66,10 @@ public:
     for (auto& x : settings())
       if (section_of(x.key) != (sections_.empty() ? "" : sections_.back()))
         sections_.emplace_back(section_of(x.key));
-    sections_.emplace_back(rule_section);
-    sections_.emplace_back(profile_section);
-    sections_.emplace_back(schema_section);
+    for_each_table_array([this](auto& array) {
+      if (array.name.find('.') == std::string_view::npos)
+        sections_.emplace_back(array.name);
+    });
   }
 
   void read(const toml::table& root) {
@@ -88,14 +83,8 @@ public:
 private:
   void read_section(const toml::key& key, const toml::node& x) {
     auto name = std::string{key.str()};
-    if (name == rule_section) // its pattern is read later
-      return read_tables(rule_section, x, rule_settings(), topic_rule{*topic_pattern::parse("**")},
-                         to_.values.topic);
-    if (name == profile_section)
-      return read_tables(profile_section, x, profile_settings_table(), profile_rule{},
-                         to_.values.profile);
-    if (name == schema_section)
-      return read_tables(schema_section, x, schema_settings(), schema_rule{}, to_.values.schema);
+    if (read_array(name, x))
+      return;
     if (std::find(sections_.begin(), sections_.end(), name) == sections_.end())
       return complain(key.source(), unknown_section(name, x));
     auto section = x.as_table();
@@ -105,12 +94,9 @@ private:
                                         "on the lines below");
     for (auto&& [inner, value] : *section) {
       auto full = name + '.' + std::string{inner.str()};
-      if (full == key_section)
-        read_tables(key_section, value, key_settings(), auth_key{}, to_.values.auth.keys);
-      else if (full == api_key_section)
-        read_tables(api_key_section, value, api_key_settings(), auth_api_key{},
-                    to_.values.auth.api_keys);
-      else if (auto what = find_setting(full))
+      if (read_array(full, value))
+        continue;
+      if (auto what = find_setting(full))
         read_value(*what, full, full, value, to_.values);
       else
         complain(inner.source(),
@@ -120,8 +106,7 @@ private:
 
   static std::vector<std::string> all_keys() {
     auto keys = keys_of(settings());
-    keys.emplace_back(key_section);
-    keys.emplace_back(api_key_section);
+    for_each_table_array([&keys](auto& array) { keys.emplace_back(array.name); });
     return keys;
   }
 
@@ -132,72 +117,52 @@ private:
            + did_you_mean(name, keys_of(settings()));
   }
 
-  /// Tables that stand in an array under a header such as [[topic]].
+  /// @returns whether there are such tables
+  bool read_array(std::string_view name, const toml::node& x) {
+    auto found = false;
+    for_each_table_array([&](auto& array) {
+      if (array.name == name) {
+        found = true;
+        read_tables(array, x);
+      }
+    });
+    return found;
+  }
+
   template <class Owner>
-  void read_tables(std::string_view header, const toml::node& x,
-                   std::span<const setting<Owner>> settings, const Owner& initial,
-                   std::vector<Owner>& to) {
+  void read_tables(const table_array<Owner>& array, const toml::node& x) {
     auto tables = x.as_array();
     if (!tables || !tables->is_homogeneous(toml::node_type::table))
-      return complain(x.source(), what_for(header) + " begin with [[" + std::string{header}
-                                    + "]], in two pairs of brackets");
+      return complain(x.source(), std::string{array.meaning} + " begin with [["
+                                    + std::string{array.name} + "]], in two pairs of brackets");
+    auto& to = array.of(to_.values);
     for (auto& table : *tables) {
-      to.push_back(initial);
-      read_table(header, *table.as_table(), settings, to.size() - 1, to.back());
+      to.push_back(array.make());
+      read_table(array, *table.as_table(), to.size() - 1, to.back());
     }
   }
 
   template <class Owner>
-  void read_table(std::string_view header, const toml::table& x,
-                  std::span<const setting<Owner>> settings, size_t index, Owner& to) {
+  void read_table(const table_array<Owner>& array, const toml::table& x, size_t index, Owner& to) {
     for (auto&& [key, value] : x) {
-      auto what = std::find_if(settings.begin(), settings.end(),
+      auto what = std::find_if(array.settings.begin(), array.settings.end(),
                                [name = key.str()](auto& y) { return y.key == name; });
-      if (what != settings.end())
-        read_value(*what, what->key, table_key(header, index, key.str()), value, to);
+      if (what != array.settings.end())
+        read_value(*what, what->key, table_key(array.name, index, key.str()), value, to);
       else
-        complain(key.source(), "there is no setting " + for_log(key.str()) + in_a(header)
-                                 + did_you_mean(key.str(), keys_of(settings)));
+        complain(key.source(), "there is no setting " + for_log(key.str()) + in_a(array.name)
+                                 + did_you_mean(key.str(), keys_of(array.settings)));
     }
-    for (auto& [name, why] : required(header)) {
+    for (auto& [name, complaint] : array.required) {
       if (x.contains(name))
         continue;
-      to_.unusable.insert(table_key(header, index, name));
-      complain(x.source(), std::string{why});
+      to_.unusable.insert(table_key(array.name, index, name));
+      complain(x.source(), std::string{complaint});
     }
-  }
-
-  static std::string what_for(std::string_view header) {
-    return header == rule_section      ? "rules for topics"
-           : header == key_section     ? "keys for tokens"
-           : header == profile_section ? "profiles"
-           : header == schema_section  ? "schemas"
-                                       : "API keys";
   }
 
   static std::string in_a(std::string_view header) {
     return (header.starts_with("auth") ? " in an [[" : " in a [[") + std::string{header} + "]]";
-  }
-
-  /// What a table must name, and what to say if it does not.
-  static std::vector<std::pair<std::string_view, std::string_view>>
-  required(std::string_view header) {
-    if (header == rule_section)
-      return {{"pattern", "a [[topic]] needs to say which topics it is for, such as "
-                          "pattern = \"order:*\""}};
-    if (header == key_section)
-      return {{"id", "an [[auth.key]] needs an id, such as id = \"2026-11\""},
-              {"algorithm", "an [[auth.key]] needs its algorithm, such as "
-                            "algorithm = \"EdDSA\""}};
-    if (header == profile_section)
-      return {{"kind", "a [[profile]] needs to say which it is, such as kind = \"dashboard\""}};
-    if (header == schema_section)
-      return {{"type", "a [[schema]] needs the type of the events that it is for, such as "
-                       "type = \"order.created\""},
-              {"file", "a [[schema]] needs its file, such as file = \"order.schema.json\""}};
-    return {{"name", "an [[auth.api-key]] needs the name of who has it, such as name = \"shop\""},
-            {"sha256", "an [[auth.api-key]] needs the hash of the key, as tidings token hash "
-                       "prints it"}};
   }
 
   /// @param name as the person calls it

@@ -5,6 +5,7 @@
 #include "config_problem.hpp"
 #include "near_miss.hpp"
 #include "setting_table.hpp"
+#include "table_arrays.hpp"
 #include "tidings/text.hpp"
 #include "tidings/text_file.hpp"
 
@@ -230,24 +231,16 @@ std::vector<setting_description> describe(const config& x) {
   return all;
 }
 
-std::vector<setting_description> describe(const topic_rule& x) {
-  return describe_all(rule_settings(), x);
-}
-
-std::vector<setting_description> describe(const auth_key& x) {
-  return describe_all(key_settings(), x);
-}
-
-std::vector<setting_description> describe(const profile_rule& x) {
-  return describe_all(profile_settings_table(), x);
-}
-
-std::vector<setting_description> describe(const schema_rule& x) {
-  return describe_all(schema_settings(), x);
-}
-
-std::vector<setting_description> describe(const auth_api_key& x) {
-  return describe_all(api_key_settings(), x);
+std::map<std::string, std::vector<setting_description>> describe_tables() {
+  std::map<std::string, std::vector<setting_description>> all;
+  for_each_table_array([&all](auto& array) {
+    auto& settings = all[std::string{array.name}] = describe_all(array.settings, array.make());
+    for (auto& what : settings)
+      for (auto& required : array.required)
+        if (what.key == required.name)
+          what.value.clear();
+  });
+  return all;
 }
 
 std::vector<std::string> needs_restart(const config& before, const config& after) {
@@ -256,7 +249,7 @@ std::vector<std::string> needs_restart(const config& before, const config& after
     if (what.change == on_reload::restart && what.field.write(before) != what.field.write(after))
       keys.emplace_back(what.key);
   // New certificates are a reload; a socket that speaks TLS or not is a new socket.
-  if (before.tls.certificate.empty() != after.tls.certificate.empty())
+  if (before.tls.enabled() != after.tls.enabled())
     keys.emplace_back("tls.certificate");
   return keys;
 }

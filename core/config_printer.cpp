@@ -1,5 +1,6 @@
 #include "config_draft.hpp"
 #include "setting_table.hpp"
+#include "table_arrays.hpp"
 #include "tidings/config_loader.hpp"
 #include "tidings/text.hpp"
 
@@ -40,15 +41,16 @@ std::string explained(std::string line, const config_draft& x, std::string_view 
 
 /// The tables of an array, each under its header, with what is set in them.
 template <class Owner>
-std::string explained_tables(std::string_view name, std::span<const setting<Owner>> table,
-                             const std::vector<Owner>& all, const config_draft& x) {
+std::string explained_tables(const table_array<Owner>& array, config_draft& x) {
   std::string out;
-  for (size_t i = 0; i < all.size(); ++i) {
-    out.append("\n[[").append(name).append("]]\n");
-    for (auto& what : table) {
+  auto& tables = array.of(x.values);
+  for (size_t i = 0; i < tables.size(); ++i) {
+    out.append("\n[[").append(array.name).append("]]\n");
+    for (auto& what : array.settings) {
       auto hidden = what.field.kind == value_kind::secret;
-      if (!what.field.write(all[i]).empty())
-        out += explained((hidden ? "#" : "") + line(what, all[i]), x, table_key(name, i, what.key));
+      if (!what.field.write(tables[i]).empty())
+        out += explained((hidden ? "#" : "") + line(what, tables[i]), x,
+                         table_key(array.name, i, what.key));
     }
   }
   return out;
@@ -91,80 +93,6 @@ constexpr std::string_view sample_head =
 
 )";
 
-constexpr std::string_view sample_keys = R"(
-# Keys that tokens are checked with, as many as you like. See docs/security.md.
-#
-)";
-
-constexpr std::string_view sample_key_examples = R"(
-#[[auth.key]]
-#id = "2026-11"
-#algorithm = "EdDSA"
-#file = "/etc/tidings/token-key.pem"
-#issuer = "https://login.example.com"
-)";
-
-constexpr std::string_view sample_api_keys = R"(
-# Keys that programs publish with. `tidings token hash` makes the lines from a key.
-#
-)";
-
-constexpr std::string_view sample_api_key_examples = R"(
-#[[auth.api-key]]
-#name = "shop"
-#sha256 = "726e3f71f766881c21c44457b69c62f2f88c0fb52fa089b1e37bfb5782812e2c"
-#publish = ["order:*"]
-#subscribe = []
-#admin = false
-)";
-
-constexpr std::string_view sample_profiles = R"(
-# Profiles: paths and manners of systems that the broker stands in for, see docs/profiles.md. What a
-# table does not name is as the system had it.
-#
-)";
-
-constexpr std::string_view sample_profile_examples = R"(
-#[[profile]]
-#kind = "notifications"
-#mount = "/old"
-#heartbeat-interval = "30s"
-#streams-per-user = 5
-)";
-
-constexpr std::string_view sample_schemas = R"(
-# JSON Schemas that the data of events of a type must fit, see docs/http.md.
-#
-)";
-
-constexpr std::string_view sample_schema_examples = R"(
-#[[schema]]
-#type = "order.created"
-#file = "/etc/tidings/order.schema.json"
-#bytes-max = "64KiB"
-)";
-
-constexpr std::string_view sample_rules = R"(
-# Rules for the topics that match a pattern, as many as you like; the first match in the file wins.
-# What a rule does not name is as in [topics].
-#
-)";
-
-constexpr std::string_view sample_rule_examples = R"(
-#[[topic]]
-#pattern = "order:*"
-#ttl = "30d"
-#ttl-max = "90d"
-#level = "fsync"
-#keep = 1000
-#keep-bytes = "16MiB"
-#rate-per-second = 50
-
-#[[topic]]
-#pattern = "typing/**"
-#ephemeral = true
-)";
-
 } // namespace
 
 result<std::string> explain_config(const config_sources& from) {
@@ -174,12 +102,7 @@ result<std::string> explain_config(const config_sources& from) {
   std::string out;
   for_each_section(
     out, [&](auto& what) { out += explained(line(what, draft.values), draft, what.key); });
-  auto& x = draft.values;
-  out += explained_tables("auth.key", key_settings(), x.auth.keys, draft);
-  out += explained_tables("auth.api-key", api_key_settings(), x.auth.api_keys, draft);
-  out += explained_tables("profile", profile_settings_table(), x.profile, draft);
-  out += explained_tables("schema", schema_settings(), x.schema, draft);
-  out += explained_tables("topic", rule_settings(), x.topic, draft);
+  for_each_table_array([&](auto& array) { out += explained_tables(array, draft); });
   return out;
 }
 
@@ -194,13 +117,9 @@ std::string sample_config() {
       out += "\n# One of " + type_name(what.field.kind, what.field.choices) + '.';
     out += "\n#" + line(what, defaults) + '\n';
   });
-  out.append(sample_keys).append(legend(key_settings())).append(sample_key_examples);
-  out.append(sample_api_keys).append(legend(api_key_settings())).append(sample_api_key_examples);
-  out.append(sample_profiles)
-    .append(legend(profile_settings_table()))
-    .append(sample_profile_examples);
-  out.append(sample_schemas).append(legend(schema_settings())).append(sample_schema_examples);
-  out.append(sample_rules).append(legend(rule_settings())).append(sample_rule_examples);
+  for_each_table_array([&out](auto& array) {
+    out.append(array.introduction).append(legend(array.settings)).append(array.example);
+  });
   return out;
 }
 

@@ -74,6 +74,10 @@ const char* to_string(errc x) noexcept {
       return "change_under_way";
     case errc::member_unreachable:
       return "member_unreachable";
+    case errc::keys_unavailable:
+      return "keys_unavailable";
+    case errc::erased:
+      return "erased";
   }
   return "unknown";
 }

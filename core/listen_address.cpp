@@ -57,4 +57,17 @@ result<listen_address> listen_address::parse(std::string_view text) {
   return x;
 }
 
+std::optional<std::pair<std::string, uint16_t>> split_address(std::string_view text) {
+  auto colon = text.rfind(':');
+  if (colon == std::string_view::npos || colon == 0)
+    return std::nullopt;
+  auto port = parse_unsigned(text.substr(colon + 1));
+  if (!port || *port > std::numeric_limits<uint16_t>::max())
+    return std::nullopt;
+  auto host = text.substr(0, colon);
+  if (host.size() > 2 && host.front() == '[' && host.back() == ']')
+    host = host.substr(1, host.size() - 2);
+  return std::pair{std::string{host}, static_cast<uint16_t>(*port)};
+}
+
 } // namespace tidings

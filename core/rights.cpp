@@ -13,9 +13,7 @@ result<topic_rights> topic_rights::parse(std::span<const std::string> patterns) 
     x.all_ = x.all_ || pattern->is_universal();
     x.patterns_.push_back(std::move(*pattern));
   }
-  std::sort(x.patterns_.begin(), x.patterns_.end());
-  x.patterns_.erase(std::unique(x.patterns_.begin(), x.patterns_.end()), x.patterns_.end());
-  x.make_key();
+  x.settle();
   return x;
 }
 
@@ -34,11 +32,25 @@ bool topic_rights::permits(std::string_view topic) const noexcept {
          });
 }
 
+void topic_rights::add(const topic_rights& x) {
+  all_ = all_ || x.all_;
+  patterns_.insert(patterns_.end(), x.patterns_.begin(), x.patterns_.end());
+  for (auto& topic : x.exact_)
+    add_exact(topic);
+  settle();
+}
+
 void topic_rights::add_exact(std::string topic) {
   auto at = std::lower_bound(exact_.begin(), exact_.end(), topic);
   if (at != exact_.end() && *at == topic)
     return;
   exact_.insert(at, std::move(topic));
+  make_key();
+}
+
+void topic_rights::settle() {
+  std::sort(patterns_.begin(), patterns_.end());
+  patterns_.erase(std::unique(patterns_.begin(), patterns_.end()), patterns_.end());
   make_key();
 }
 

@@ -1,326 +1,14 @@
 #include "setting_table.hpp"
 
-#include "tidings/text.hpp"
-#include "tidings/units.hpp"
+#include "setting_spelling.hpp"
 
 #include <algorithm>
-#include <array>
-#include <limits>
 
 namespace tidings {
 
+namespace spelling {
+
 namespace {
-
-using namespace std::literals;
-
-// -- how values are spelled ----------------------------------------------------------------------
-
-constexpr std::span<const std::string_view> anything;
-
-struct text {
-  static constexpr auto kind = value_kind::text;
-  static constexpr auto choices = anything;
-
-  static bool read(std::string_view x, std::string& to) {
-    if (!is_utf8(x) || !is_single_line(x))
-      return false;
-    to = x;
-    return true;
-  }
-
-  static std::string write(const std::string& x) {
-    return x;
-  }
-};
-
-struct number {
-  static constexpr auto kind = value_kind::number;
-  static constexpr auto choices = anything;
-
-  template <class T>
-  static bool read(std::string_view x, T& to) {
-    auto value = parse_unsigned(x);
-    if (!value || *value > std::numeric_limits<T>::max())
-      return false;
-    to = static_cast<T>(*value);
-    return true;
-  }
-
-  static std::string write(uint64_t x) {
-    return std::to_string(x);
-  }
-};
-
-struct duration {
-  static constexpr auto kind = value_kind::duration;
-  static constexpr auto choices = anything;
-  static constexpr auto longest = std::chrono::hours{24 * 36'500}; // times stay far from overflow
-
-  static bool read(std::string_view x, milliseconds& to) {
-    auto value = parse_duration(x);
-    if (!value || *value > longest)
-      return false;
-    to = *value;
-    return true;
-  }
-
-  static std::string write(milliseconds x) {
-    return format_duration(x);
-  }
-};
-
-struct size {
-  static constexpr auto kind = value_kind::size;
-  static constexpr auto choices = anything;
-
-  static bool read(std::string_view x, uint64_t& to) {
-    auto value = parse_bytes(x);
-    if (!value)
-      return false;
-    to = *value;
-    return true;
-  }
-
-  static std::string write(uint64_t x) {
-    return format_bytes(x);
-  }
-};
-
-struct size_or_auto {
-  static constexpr auto kind = value_kind::size;
-  static constexpr std::array names{"auto"sv};
-  static constexpr std::span<const std::string_view> choices{names};
-
-  static bool read(std::string_view x, std::optional<uint64_t>& to) {
-    if (x == names[0]) {
-      to.reset();
-      return true;
-    }
-    auto value = parse_bytes(x);
-    if (value)
-      to = *value;
-    return value.has_value();
-  }
-
-  static std::string write(const std::optional<uint64_t>& x) {
-    return x ? format_bytes(*x) : std::string{names[0]};
-  }
-};
-
-struct boolean {
-  static constexpr auto kind = value_kind::boolean;
-  static constexpr auto choices = anything;
-
-  static bool read(std::string_view x, bool& to) {
-    constexpr std::array yes{"true"sv, "yes"sv, "on"sv, "1"sv};
-    constexpr std::array no{"false"sv, "no"sv, "off"sv, "0"sv};
-    auto lower = to_lower(x);
-    auto is_yes = std::find(yes.begin(), yes.end(), lower) != yes.end();
-    if (!is_yes && std::find(no.begin(), no.end(), lower) == no.end())
-      return false;
-    to = is_yes;
-    return true;
-  }
-
-  static std::string write(bool x) {
-    return x ? "true" : "false";
-  }
-};
-
-struct list {
-  static constexpr auto kind = value_kind::list;
-  static constexpr auto choices = anything;
-
-  static bool read(std::string_view x, std::vector<std::string>& to) {
-    auto items = split_list(x);
-    auto good = [](const std::string& item) { return is_utf8(item) && is_single_line(item); };
-    if (!std::all_of(items.begin(), items.end(), good))
-      return false;
-    to = std::move(items);
-    return true;
-  }
-
-  static std::string write(const std::vector<std::string>& x) {
-    std::string result;
-    for (auto& item : x)
-      result += (result.empty() ? "" : ", ") + item;
-    return result;
-  }
-};
-
-struct pattern {
-  static constexpr auto kind = value_kind::pattern;
-  static constexpr auto choices = anything;
-
-  static bool read(std::string_view x, topic_pattern& to) {
-    auto value = topic_pattern::parse(x);
-    if (!value)
-      return false;
-    to = *std::move(value);
-    return true;
-  }
-
-  static std::string write(const topic_pattern& x) {
-    return x.text();
-  }
-};
-
-/// A text that is taken in and never given out.
-struct secret {
-  static constexpr auto kind = value_kind::secret;
-  static constexpr auto choices = anything;
-
-  static bool read(std::string_view x, std::string& to) {
-    return text::read(x, to);
-  }
-
-  static std::string write(const std::string& x) {
-    return x.empty() ? "" : "(not shown)";
-  }
-};
-
-struct log_level {
-  static constexpr auto kind = value_kind::text;
-  static constexpr std::array names{"trace"sv, "debug"sv, "info"sv, "warn"sv, "error"sv, "off"sv};
-  static constexpr std::span<const std::string_view> choices{names};
-
-  static bool read(std::string_view x, std::string& to) {
-    if (std::find(names.begin(), names.end(), x) == names.end())
-      return false;
-    to = x;
-    return true;
-  }
-
-  static std::string write(const std::string& x) {
-    return x;
-  }
-};
-
-/// The names of an enum, in its order.
-template <class T>
-constexpr std::array names_of{""sv};
-
-template <>
-constexpr std::array names_of<heartbeat_shape>{"comment"sv, "event"sv};
-
-template <>
-constexpr std::array names_of<heartbeat_timing>{"idle"sv, "fixed"sv};
-
-template <>
-constexpr std::array names_of<overflow_policy>{"catch-up"sv, "drop-oldest"sv, "drop-newest"sv,
-                                               "disconnect"sv};
-
-template <>
-constexpr std::array names_of<profile_kind>{"notifications"sv, "topics"sv, "broadcast"sv,
-                                            "dashboard"sv};
-
-template <>
-constexpr std::array names_of<durability>{"none"sv, "written"sv, "fsync"sv, "quorum"sv};
-
-template <>
-constexpr std::array names_of<publish_order>{"available"sv, "strict"sv};
-
-template <>
-constexpr std::array names_of<recovery_mode>{"strict"sv, "salvage"sv};
-
-template <>
-constexpr std::array names_of<log_format>{"text"sv, "json"sv};
-
-template <>
-constexpr std::array names_of<token_algorithm>{"HS256"sv, "RS256"sv, "ES256"sv, "EdDSA"sv};
-
-template <class T>
-struct choice {
-  static constexpr auto kind = value_kind::text;
-  static constexpr std::span<const std::string_view> choices{names_of<T>};
-
-  static bool read(std::string_view x, T& to) {
-    auto i = std::find(choices.begin(), choices.end(), x);
-    if (i == choices.end())
-      return false;
-    to = static_cast<T>(i - choices.begin());
-    return true;
-  }
-
-  static std::string write(T x) {
-    return std::string{choices[static_cast<size_t>(x)]};
-  }
-};
-
-struct algorithm : choice<token_algorithm> {
-  static bool read(std::string_view x, token_algorithm& to) {
-    auto known = parse_token_algorithm(x);
-    to = known.value_or(to);
-    return known.has_value();
-  }
-};
-
-/// The highest that the node, or its cluster, has if unset.
-struct level_or_auto {
-  static constexpr auto kind = value_kind::text;
-  static constexpr std::array names{"auto"sv, "none"sv, "written"sv, "fsync"sv, "quorum"sv};
-  static constexpr std::span<const std::string_view> choices{names};
-
-  static bool read(std::string_view x, std::optional<durability>& to) {
-    if (x == names[0]) {
-      to.reset();
-      return true;
-    }
-    durability level{};
-    if (!choice<durability>::read(x, level))
-      return false;
-    to = level;
-    return true;
-  }
-
-  static std::string write(const std::optional<durability>& x) {
-    return x ? choice<durability>::write(*x) : std::string{names[0]};
-  }
-};
-
-/// Spelled like `Codec`; nothing if unset.
-template <class Codec>
-struct maybe {
-  static constexpr auto kind = Codec::kind;
-  static constexpr auto choices = Codec::choices;
-
-  template <class T>
-  static bool read(std::string_view x, std::optional<T>& to) {
-    T value{};
-    if (!Codec::read(x, value))
-      return false;
-    to = value;
-    return true;
-  }
-
-  template <class T>
-  static std::string write(const std::optional<T>& x) {
-    return x ? Codec::write(*x) : std::string{};
-  }
-};
-
-// -- the way to a field --------------------------------------------------------------------------
-
-template <class Owner, class Field>
-Owner owner_of(Field Owner::*);
-
-/// Where a chain of member pointers leads to.
-template <auto First, auto... Rest>
-constexpr auto& follow(auto& owner) {
-  if constexpr (sizeof...(Rest) == 0)
-    return owner.*First;
-  else
-    return follow<Rest...>(owner.*First);
-}
-
-template <class Codec, auto First, auto... Rest>
-constexpr auto at() {
-  using owner = decltype(owner_of(First));
-  return setting_field<owner>{
-    Codec::kind, Codec::choices,
-    [](std::string_view x, owner& to) { return Codec::read(x, follow<First, Rest...>(to)); },
-    [](const owner& from) { return Codec::write(follow<First, Rest...>(from)); }};
-}
 
 template <class Codec, auto Field>
 constexpr auto server = at<Codec, &config::server, Field>();
@@ -352,21 +40,14 @@ constexpr auto cluster = at<Codec, &config::cluster, Field>();
 template <class Codec, auto Field>
 constexpr auto logging = at<Codec, &config::log, Field>();
 
-template <class Codec, auto... Path>
-constexpr auto rule = at<Codec, Path...>();
-
-template <class Codec, auto Field>
-constexpr auto key = at<Codec, Field>();
-
-// -- the tables ----------------------------------------------------------------------------------
-
-constexpr auto apply = on_reload::apply;
-constexpr auto restart = on_reload::restart;
-
 // clang-format off
 constexpr setting<config> table[] = {
   {"server.listen", restart, server<text, &server_config::listen>,
    "Address and port, as HOST:PORT with an IP address or localhost; port 0 takes a free one."},
+  {"server.listen-also", restart, server<list, &server_config::listen_also>,
+   "More addresses, as HOST:PORT, or paths of sockets such as /run/tidings/http.sock."},
+  {"server.operators-listen", restart, server<text, &server_config::operators_listen>,
+   "Address or socket with the routes for administrators, which others then lack; empty: none."},
   {"server.allow-open", restart, server<boolean, &server_config::allow_open>,
    "Whether other machines may connect although nobody has to sign in."},
   {"server.io-threads", restart, server<number, &server_config::io_threads>,
@@ -409,6 +90,22 @@ constexpr setting<config> table[] = {
    "Topics and patterns that one may publish to without signing in."},
   {"auth.anonymous-subscribe", apply, auth<list, &auth_config::anonymous_subscribe>,
    "Topics and patterns that one may read without signing in."},
+  {"auth.user-publish", apply, auth<list, &auth_config::user_publish>,
+   "Topics and patterns that all users may publish to whose token or proxy names none itself."},
+  {"auth.user-subscribe", apply, auth<list, &auth_config::user_subscribe>,
+   "Topics and patterns that all users may read whose token or proxy names none itself."},
+  {"auth.presence", apply, auth<list, &auth_config::presence>,
+   "Topics and patterns whose readers may see who else listens."},
+  {"auth.presence-claim", apply, auth<text, &auth_config::presence_claim>,
+   "Claim of tokens that they then see beside the user, such as name; empty: none."},
+  {"auth.rights-claim", apply, auth<text, &auth_config::rights_claim>,
+   "Claim that names the roles of a token: a list or words; dots lead inside: realm_access.roles."},
+  {"auth.keys-interval", apply, auth<duration, &auth_config::keys_interval>,
+   "How often keys from URLs are fetched again; more often if the provider says so, up to each minute."},
+  {"auth.keys-retry-interval", apply, auth<duration, &auth_config::keys_retry_interval>,
+   "The same if a token names a key that is not known, or if the provider does not answer."},
+  {"auth.keys-timeout", apply, auth<duration, &auth_config::keys_timeout>,
+   "How long a provider may take to give its keys."},
 
   {"limits.header-bytes", restart, limits<size, &limits_config::header_bytes>,
    "Request line and headers of one request."},
@@ -452,6 +149,8 @@ constexpr setting<config> table[] = {
    "How long a reader may take no byte before its connection is closed."},
   {"limits.publish-timeout", apply, limits<duration, &limits_config::publish_timeout>,
    "How long a publish waits for its level; then the answer is 504 indeterminate."},
+  {"limits.presence-topics", apply, limits<number, &limits_config::presence_topics>,
+   "Topics of which it may be asked at a time who listens."},
   {"limits.page-records", apply, limits<number, &limits_config::page_records>,
    "Largest limit of a page."},
   {"limits.wait-max", apply, limits<duration, &limits_config::wait_max>,
@@ -479,6 +178,10 @@ constexpr setting<config> table[] = {
    "Events that a stream may be behind before the overflow policy it chose acts."},
   {"stream.recent-bytes", restart, stream<size, &stream_config::recent_bytes>,
    "Newest events kept in memory for streams that are a little behind, per I/O thread."},
+  {"stream.presence-grace", apply, stream<duration, &stream_config::presence_grace>,
+   "How long a user still counts as listening whose last stream has ended: pages are reloaded."},
+  {"stream.ended-kept", apply, stream<number, &stream_config::ended_kept>,
+   "Newest streams that ended and can still be asked about, in memory; 0: none."},
 
   {"topics.ttl", apply, topics<duration, &topics_config::ttl>,
    "How long an event is kept that names no time to live; 0: for ever."},
@@ -499,6 +202,10 @@ constexpr setting<config> table[] = {
    "How long it is remembered which events are gone, so that streams can be told."},
   {"storage.compaction-interval", restart, storage<duration, &storage_config::compaction_interval>,
    "How often expired events of a quiet store are removed from disk."},
+  {"storage.erase-within", restart, storage<duration, &storage_config::erase_within>,
+   "How long files may still hold what an administrator has erased."},
+  {"storage.erasure-memory", restart, storage<duration, &storage_config::erasure_memory>,
+   "How long it is remembered what has been erased, for members that come back with old events."},
   {"storage.reserve", restart, storage<size_or_auto, &storage_config::reserve>,
    "Free disk space below which publishes get 507; auto: derived from the file system."},
   {"storage.write-buffer-bytes", restart, storage<size, &storage_config::write_buffer_bytes>,
@@ -513,6 +220,8 @@ constexpr setting<config> table[] = {
    "Most bytes in one commit."},
   {"storage.recovery", restart, storage<choice<recovery_mode>, &storage_config::recovery>,
    "If acknowledged events are missing at the start: strict refuses, salvage keeps what is left."},
+  {"storage.backup-timeout", restart, storage<duration, &storage_config::backup_timeout>,
+   "How long files are held for a backup that does not ask for them any more."},
 
   {"mailbox.ttl", apply, mailbox<duration, &mailbox_config::ttl>,
    "How long an item is kept that names no time to live; 0: for ever."},
@@ -564,130 +273,23 @@ constexpr setting<config> table[] = {
    "Least level of the lines that are logged."},
   {"log.format", apply, logging<choice<log_format>, &log_config::format>,
    "Log lines for people, or JSON for machines."},
-};
-
-constexpr setting<topic_rule> rule_table[] = {
-  {"pattern", apply, rule<pattern, &topic_rule::pattern>,
-   "Topics that the rule is for; required."},
-  {"ttl", apply, rule<maybe<duration>, &topic_rule::ttl>,
-   "In place of topics.ttl."},
-  {"ttl-max", apply, rule<maybe<duration>, &topic_rule::ttl_max>,
-   "In place of topics.ttl-max."},
-  {"level", apply, rule<maybe<choice<durability>>, &topic_rule::level>,
-   "In place of topics.level."},
-  {"keep", apply, rule<number, &topic_rule::retention, &topic_retention::events_max>,
-   "Newest events kept of each topic; 0: no bound."},
-  {"keep-bytes", apply, rule<size, &topic_rule::retention, &topic_retention::bytes_max>,
-   "Bytes of events kept of each topic; 0: no bound."},
-  {"ephemeral", apply, rule<boolean, &topic_rule::ephemeral>,
-   "Whether events go only to who listens right now and are never stored."},
-  {"rate-per-second", apply, rule<number, &topic_rule::rate_per_second>,
-   "Publishes to each topic; 0: no bound."},
-  {"order", apply, rule<choice<publish_order>, &topic_rule::order>,
-   "In a cluster, strict: one member takes all publishes, so that all nodes have one order."},
-};
-
-constexpr setting<auth_key> key_table[] = {
-  {"id", apply, key<text, &auth_key::id>,
-   "Name of the key: for people, and for the kid of tokens; required."},
-  {"algorithm", apply, key<algorithm, &auth_key::algorithm>,
-   "The only algorithm that the key is used for; required."},
-  {"file", apply, key<text, &auth_key::file>,
-   "Public key as PEM, certificate, JWK or JWKS, or the secret of HS256."},
-  {"secret", apply, key<secret, &auth_key::secret>,
-   "Secret of HS256 in place of a file, at least 32 bytes; behind base64: it is encoded."},
-  {"issuer", apply, key<text, &auth_key::issuer>,
-   "The iss that tokens with this key must have; empty: any."},
-};
-
-constexpr setting<profile_rule> profile_table[] = {
-  {"kind", apply, key<choice<profile_kind>, &profile_rule::kind>,
-   "Which profile the table is about; required."},
-  {"enabled", apply, key<maybe<boolean>, &profile_rule::enabled>,
-   "Whether its paths are there."},
-  {"mount", apply, key<maybe<text>, &profile_rule::mount>,
-   "Path before all paths of the profile, such as /old; not for topics."},
-  {"sign-in", apply, key<maybe<boolean>, &profile_rule::sign_in>,
-   "Whether a caller who is no user is refused."},
-  {"heartbeat", apply, key<maybe<choice<heartbeat_shape>>, &profile_rule::heartbeat>,
-   "What an idle stream sends."},
-  {"heartbeat-event", apply, key<maybe<text>, &profile_rule::heartbeat_event>,
-   "Name of the heartbeat, if it is an event."},
-  {"heartbeat-data", apply, key<maybe<text>, &profile_rule::heartbeat_data>,
-   "Data of the heartbeat, or the text of the comment."},
-  {"heartbeat-interval", apply, key<maybe<duration>, &profile_rule::heartbeat_interval>,
-   "Time between heartbeats; 0: none."},
-  {"heartbeat-timing", apply, key<maybe<choice<heartbeat_timing>>, &profile_rule::timing>,
-   "Whether a heartbeat comes after so much silence or at a fixed interval."},
-  {"overflow", apply, key<maybe<choice<overflow_policy>>, &profile_rule::overflow>,
-   "What becomes of a reader that is too slow."},
-  {"queue-events", apply, key<maybe<number>, &profile_rule::queue_events>,
-   "Events that a reader may be behind before the overflow policy acts."},
-  {"first-event", apply, key<maybe<text>, &profile_rule::first_event>,
-   "Name of an event that begins each stream and holds the client's id; empty: none."},
-  {"streams-per-user", apply, key<maybe<number>, &profile_rule::streams_per_user>,
-   "Open streams of one user on this profile; 0: no bound."},
-  {"replace-oldest", apply, key<maybe<boolean>, &profile_rule::replace_oldest>,
-   "Whether the oldest stream ends for one too many, which else is refused (429)."},
-  {"envelope", apply, key<maybe<boolean>, &profile_rule::envelope>,
-   "Whether items come with their fields around them, rather than their data alone."},
-  {"test-aids", apply, key<maybe<boolean>, &profile_rule::test_aids>,
-   "Whether notifications has its test page; default: if nobody has to sign in."},
-};
-
-constexpr setting<schema_rule> schema_table[] = {
-  {"type", apply, key<text, &schema_rule::type>,
-   "Type of the events that the schema is for; required."},
-  {"file", apply, key<text, &schema_rule::file>,
-   "JSON Schema (draft 7) that their data must fit; required. A reload reads it again."},
-  {"bytes-max", apply, key<size, &schema_rule::bytes_max>,
-   "Most bytes of their data: checking it takes time."},
-};
-
-constexpr setting<auth_api_key> api_key_table[] = {
-  {"name", apply, key<text, &auth_api_key::name>,
-   "Who has the key; required."},
-  {"sha256", apply, key<text, &auth_api_key::sha256>,
-   "Hash of the key, as tidings token hash prints it; required."},
-  {"publish", apply, key<list, &auth_api_key::publish>,
-   "Topics and patterns that it may publish to."},
-  {"subscribe", apply, key<list, &auth_api_key::subscribe>,
-   "Topics and patterns that it may read."},
-  {"admin", apply, key<boolean, &auth_api_key::admin>,
-   "Whether it may operate the broker and everybody's mailbox."},
+  {"log.refusals-per-second", apply, logging<number, &log_config::refusals_per_second>,
+   "Lines about refused requests at most; 0: none. The next line says how many had none."},
 };
 // clang-format on
 
 } // namespace
 
+} // namespace spelling
+
 std::span<const setting<config>> settings() {
-  return table;
-}
-
-std::span<const setting<topic_rule>> rule_settings() {
-  return rule_table;
-}
-
-std::span<const setting<auth_key>> key_settings() {
-  return key_table;
-}
-
-std::span<const setting<profile_rule>> profile_settings_table() {
-  return profile_table;
-}
-
-std::span<const setting<schema_rule>> schema_settings() {
-  return schema_table;
-}
-
-std::span<const setting<auth_api_key>> api_key_settings() {
-  return api_key_table;
+  return spelling::table;
 }
 
 const setting<config>* find_setting(std::string_view key) {
-  auto i =
-    std::find_if(std::begin(table), std::end(table), [key](auto& x) { return x.key == key; });
-  return i == std::end(table) ? nullptr : i;
+  auto i = std::find_if(std::begin(spelling::table), std::end(spelling::table),
+                        [key](auto& x) { return x.key == key; });
+  return i == std::end(spelling::table) ? nullptr : i;
 }
 
 std::string_view section_of(std::string_view key) {

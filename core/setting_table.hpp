@@ -40,21 +40,6 @@ struct setting {
 /// The settings of the broker, by section, in the order of the documentation.
 std::span<const setting<config>> settings();
 
-/// The settings of one `[[topic]]`.
-std::span<const setting<topic_rule>> rule_settings();
-
-/// The settings of one `[[auth.key]]`.
-std::span<const setting<auth_key>> key_settings();
-
-/// The settings of one `[[profile]]`.
-std::span<const setting<profile_rule>> profile_settings_table();
-
-/// The settings of one `[[schema]]`.
-std::span<const setting<schema_rule>> schema_settings();
-
-/// The settings of one `[[auth.api-key]]`.
-std::span<const setting<auth_api_key>> api_key_settings();
-
 /// The setting with this key, or nullptr.
 const setting<config>* find_setting(std::string_view key);
 

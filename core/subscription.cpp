@@ -60,6 +60,11 @@ bool subscription::matches(std::string_view topic) const noexcept {
   return asked && permits(topic);
 }
 
+bool subscription::asks_for(std::string_view topic) const noexcept {
+  return matches(topic)
+         || (!is_reserved_topic(topic) && (universal_ || is_asked_by_wildcard(topic)));
+}
+
 bool subscription::matches_any(const std::vector<std::string>& topics) const noexcept {
   return std::any_of(topics.begin(), topics.end(), [&](auto& x) { return matches(x); });
 }

@@ -111,6 +111,11 @@ std::optional<representation> negotiate(std::string_view accept) {
   return static_cast<representation>(best);
 }
 
+bool wants_page(std::string_view accept) {
+  auto first = cut(accept, ',');
+  return to_lower(cut(first, ';')) == "text/html";
+}
+
 bool media_type::is_json() const noexcept {
   return essence == "application/json" || essence == "text/json" || essence.ends_with("+json");
 }

@@ -16,6 +16,9 @@ enum class representation : uint8_t { event_stream, json, ndjson };
 /// are ignored.
 std::optional<representation> negotiate(std::string_view accept);
 
+/// Whether a browser asks for a page to show: these name it first, and nobody else does.
+bool wants_page(std::string_view accept);
+
 /// A `Content-Type`.
 struct media_type {
   std::string essence; ///< `application/json`: lower case, without parameters

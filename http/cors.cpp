@@ -94,7 +94,8 @@ header_list cors_headers(const std::vector<std::string>& allowed, std::string_vi
       xs.emplace_back("Access-Control-Allow-Credentials", "true");
       break;
   }
-  xs.emplace_back("Access-Control-Expose-Headers", "Retry-After, WWW-Authenticate");
+  xs.emplace_back("Access-Control-Expose-Headers",
+                  "Date, Retry-After, WWW-Authenticate, X-Request-ID");
   return xs;
 }
 

@@ -2,6 +2,7 @@
 
 #include "http/accept.hpp"
 #include "http/cors.hpp"
+#include "http/web_files.hpp"
 #include "tidings/address_block.hpp"
 #include "tidings/text.hpp"
 
@@ -58,7 +59,8 @@ bool is_open(const caller_ptr& who) {
 } // namespace
 
 bool is_for_anybody(const request& x) {
-  return x.method == bhttp::verb::options || x.raw_path == "/healthz" || x.raw_path == "/readyz";
+  return x.method == bhttp::verb::options || x.raw_path == "/healthz" || x.raw_path == "/readyz"
+         || find_web_file(x.raw_path);
 }
 
 result<caller_ptr> identify(const authenticator& by, request& x, std::string_view address,
@@ -164,6 +166,11 @@ bool may_open(const caller_ptr& who, std::string_view user) {
   return is_open(who) || who->admin || who->user == user;
 }
 
+bool may_see_listeners(const caller_ptr& who, std::string_view topic) {
+  return is_open(who) || who->admin
+         || (who->presence && who->presence->permits(topic) && who->subscribe.permits(topic));
+}
+
 status check_publish(const caller_ptr& who, const event& x) {
   if (is_open(who))
     return std::nullopt;
@@ -183,6 +190,10 @@ status check_admin(const caller_ptr& who) {
   if (is_open(who) || who->admin)
     return std::nullopt;
   return lacking(who, "this is for administrators");
+}
+
+status check_metrics(const caller_ptr& who) {
+  return who && who->metrics ? std::nullopt : check_admin(who);
 }
 
 } // namespace tidings::http

@@ -13,8 +13,8 @@ namespace tidings::http {
 inline constexpr std::string_view token_parameter = "access_token";
 inline constexpr std::string_view user_parameter = "user";
 
-/// Whether a request is answered without asking who makes it: health checks, and the questions of
-/// browsers.
+/// Whether a request is answered without asking who makes it: health checks, files for browsers,
+/// and the questions of browsers.
 bool is_for_anybody(const request& x);
 
 /// Finds out who makes a request, and takes what said so out of its query. Fails with
@@ -42,6 +42,9 @@ bool is_user(const caller_ptr& who);
 /// Whether the caller may read and change a user's mailbox.
 bool may_open(const caller_ptr& who, std::string_view user);
 
+/// Whether the caller may see who listens to a topic.
+bool may_see_listeners(const caller_ptr& who, std::string_view topic);
+
 /// Fails with errc::forbidden, or errc::unauthorized if nobody signed in.
 status check_publish(const caller_ptr& who, const event& x);
 
@@ -50,6 +53,9 @@ status check_still_good(const authenticator& by, const caller_ptr& who, int64_t 
 
 /// The same for what operators do.
 status check_admin(const caller_ptr& who);
+
+/// The same for who reads `/metrics`.
+status check_metrics(const caller_ptr& who);
 
 /// What to answer to somebody who lacks a right.
 failure lacking(const caller_ptr& who, std::string detail);

@@ -19,8 +19,8 @@ constexpr size_t field_bytes = 32;
 } // namespace
 
 http2_request::http2_request(http2_session& by, int32_t id, worker& home, broker_context& broker,
-                             std::string address)
-  : request_context(home, broker, std::move(address)), by_(&by), id_(id) {
+                             std::string address, door entered)
+  : request_context(home, broker, std::move(address), entered), by_(&by), id_(id) {
   home_.set_deadline(*this, settings().limits.header_timeout);
 }
 
@@ -59,7 +59,7 @@ std::string http2_request::text_of_head(bool is_whole) const {
   text += x.fields;
   if (!x.cookies.empty())
     text += "Cookie: " + x.cookies + "\r\n";
-  if (!is_whole && !x.has_length)
+  if (!is_whole && !x.has_length && may_have_body(x.method))
     text += "Transfer-Encoding: chunked\r\n";
   return text += "\r\n";
 }
@@ -71,6 +71,7 @@ void http2_request::on_head(bool is_whole) {
   auto& limits = settings().limits;
   auto is_long = head_->bytes > limits.header_bytes;
   auto text = text_of_head(is_whole);
+  is_bodiless_ = !head_->has_length && !may_have_body(head_->method);
   head_.reset();
   if (is_long)
     return refuse({errc::header_too_large, "the request head is too long"}, 431);
@@ -81,25 +82,49 @@ void http2_request::on_head(bool is_whole) {
     return refuse(*why, 400);
   auto& x = reader_->content();
   x.http11 = false; // the frames say where something ends
-  exchange_ = let_in(x);
+  enter();
+}
+
+/// Finds out who asks, and for what.
+void http2_request::enter() {
+  exchange_ = let_in(reader_->content());
+  is_waiting_ = !exchange_;
+  if (is_waiting_)
+    return;
+  auto& limits = settings().limits;
   auto claimed = reader_->content_length();
   if (!exchange_->wants_body() && claimed > refused_body_bytes_max)
     return begin();
   if (!exchange_->streams() && claimed > limits.body_bytes)
     return refuse(body_too_long(limits), 413);
-  if (!is_whole) {
+  if (!is_received_) {
     if (reader_->expects_continue())
       by_->submit_continue(id_);
     home_.set_deadline(*this, limits.body_timeout);
   }
   if (exchange_->streams())
     begin();
-  if (is_whole)
+  if (auto early = std::exchange(body_, {}); !early.empty()) { // it came while this waited
+    body_bytes_ -= early.size();
+    on_body(early);
+  }
+  if (is_received_)
     on_end();
+}
+
+void http2_request::on_keys() {
+  if (by_ && is_waiting_)
+    enter();
 }
 
 void http2_request::on_body(std::string_view piece) {
   body_bytes_ += piece.size();
+  if (is_waiting_) { // its window bounds what comes
+    body_ += piece;
+    return;
+  }
+  if (is_bodiless_ && !is_done_)
+    refuse({errc::invalid_request, "a request with this method cannot have a body"}, 400);
   if (is_done_ || !exchange_) { // nobody wants it any more
     lingered_ += piece.size();
     return lingered_ > linger_bytes_max ? give_up(NGHTTP2_NO_ERROR)
@@ -197,6 +222,7 @@ void http2_request::respond_head(const header_list& x) {
   if (!by_)
     return;
   is_begun_ = is_done_ = true;
+  count_answer(200);
   by_->submit_head(id_, 200, x, false);
   wait_for_end();
 }
@@ -205,6 +231,7 @@ void http2_request::begin_streaming(std::string_view content_type) {
   if (!by_)
     return;
   is_begun_ = true;
+  count_answer(200);
   by_->submit_head(id_, 200, head_of_pieces(reader_->content(), content_type), true);
 }
 
@@ -225,8 +252,10 @@ void http2_request::end_streaming() {
 
 void http2_request::refuse(const failure& why, unsigned status) {
   auto answer = refusal(why, status);
-  if (is_begun_)
+  if (is_begun_) {
+    log_refusal(answer, {});
     return give_up(NGHTTP2_CANCEL);
+  }
   respond(answer);
 }
 
@@ -287,6 +316,7 @@ void http2_request::tell_of_room() {
 std::shared_ptr<byte_sink> http2_request::begin_stream(const header_list& x,
                                                        std::shared_ptr<const void> kept) {
   is_begun_ = is_stream_ = true;
+  count_answer(200);
   kept_ = std::move(kept);
   home_.clear_deadline(*this);
   if (by_)

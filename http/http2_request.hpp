@@ -16,7 +16,7 @@ class http2_request : public request_context, public byte_sink {
 public:
   /// @param address IP address of the other end
   http2_request(http2_session& by, int32_t id, worker& home, broker_context& broker,
-                std::string address);
+                std::string address, door entered);
 
   // -- what the client sends
 
@@ -56,6 +56,8 @@ public:
 
   void resume_body() override;
 
+  void on_keys() override;
+
   // -- byte_sink
 
   void attach(listener* who) override;
@@ -70,6 +72,7 @@ private:
 
   void refuse(const failure& why, unsigned status);
   std::string text_of_head(bool is_whole) const;
+  void enter();
   void begin();
   void hand_over_body();
   void tell_of_room();
@@ -96,6 +99,8 @@ private:
   size_t lingered_ = 0;   // of them behind the answer
   std::shared_ptr<const void> kept_;
   listener* listener_ = nullptr;
+  bool is_waiting_ = false;  // for keys, see let_in
+  bool is_bodiless_ = false; // by its method, though its end is yet to come
   bool is_received_ = false;
   bool is_asked_ = false;   // the exchange has begun
   bool is_begun_ = false;   // the answer

@@ -1,9 +1,8 @@
 #include "http/http2_session.hpp"
 
 #include "http/http2_request.hpp"
+#include "logging/logger.hpp"
 #include "tidings/text.hpp"
-
-#include <spdlog/spdlog.h>
 
 #include <algorithm>
 #include <vector>
@@ -45,7 +44,7 @@ struct http2_session::callbacks {
     auto id = x->hd.stream_id;
     me.home_.clear_deadline(me);
     me.requests_.emplace(
-      id, std::make_shared<http2_request>(me, id, me.home_, me.broker_, me.address_));
+      id, std::make_shared<http2_request>(me, id, me.home_, me.broker_, me.address_, me.door_));
     return 0;
   }
 
@@ -135,10 +134,11 @@ struct http2_session::callbacks {
 };
 
 http2_session::http2_session(worker& home, broker_context& broker,
-                             std::unique_ptr<transport> socket)
+                             std::unique_ptr<transport> socket, door by)
   : home_(home),
     broker_(broker),
     socket_(std::move(socket)),
+    door_(by),
     address_(socket_->address()),
     frames_(nullptr, &nghttp2_session_del) {
   nghttp2_session* x = nullptr;
@@ -214,7 +214,7 @@ void http2_session::take(std::string_view bytes) {
   auto used = nghttp2_session_mem_recv(
     frames_.get(), reinterpret_cast<const uint8_t*>(bytes.data()), bytes.size());
   if (used < 0) {
-    spdlog::trace("connection refused address={} detail=\"{}\"", address_,
+    logger::trace("connection refused address={} detail=\"{}\"", address_,
                   nghttp2_strerror(static_cast<int>(used)));
     return close();
   }

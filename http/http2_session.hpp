@@ -3,6 +3,7 @@
 #include "http/broker_context.hpp"
 #include "http/io/transport.hpp"
 #include "http/io/worker.hpp"
+#include "http/request.hpp"
 #include "http/response.hpp"
 
 #include <memory>
@@ -25,7 +26,7 @@ class http2_session : public connection,
                       public timed,
                       public std::enable_shared_from_this<http2_session> {
 public:
-  http2_session(worker& home, broker_context& broker, std::unique_ptr<transport> socket);
+  http2_session(worker& home, broker_context& broker, std::unique_ptr<transport> socket, door by);
 
   ~http2_session() override;
 
@@ -78,6 +79,7 @@ private:
   worker& home_;
   broker_context& broker_;
   std::unique_ptr<transport> socket_;
+  const door door_;
   std::string address_; // of the other end
   std::unique_ptr<nghttp2_session, decltype(&nghttp2_session_del)> frames_;
   std::unordered_map<int32_t, std::shared_ptr<http2_request>> requests_;

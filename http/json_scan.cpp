@@ -246,6 +246,8 @@ private:
       decoded = decode(name);
       name = decoded;
     }
+    if (names_.capacity() == 0)
+      names_.reserve(16);
     names_.push_back(XXH3_64bits(name.data(), name.size()));
     if (depth_ == 1 && items_)
       name_ = name;

@@ -1,15 +1,15 @@
 #include "http/listener.hpp"
 
+#include "http/io/peer.hpp"
 #include "http/session.hpp"
-#include "http/tls_context.hpp"
-#include "tidings/listen_address.hpp"
+#include "logging/logger.hpp"
 
 #include <boost/asio/post.hpp>
-#include <spdlog/spdlog.h>
 
 #include <algorithm>
 #include <limits>
 #include <netinet/tcp.h>
+#include <unistd.h>
 
 namespace tidings::http {
 
@@ -36,74 +36,63 @@ void end_if_unacknowledged(tcp::socket& socket, milliseconds patience) {
   socket.set_option(option, ignored);
 }
 
-/// The system asks a silent client after a minute whether it is still there. Accepted sockets have
-/// this from the one that listens.
-void ask_after_silence(tcp::acceptor& acceptor) {
-  net::detail::socket_option::integer<IPPROTO_TCP, TCP_KEEPIDLE> silence_s{60};
-  net::detail::socket_option::integer<IPPROTO_TCP, TCP_KEEPINTVL> interval_s{10};
-  boost::system::error_code ignored; // as above
-  acceptor.set_option(net::socket_base::keep_alive{true}, ignored);
-  acceptor.set_option(silence_s, ignored);
-  acceptor.set_option(interval_s, ignored);
-}
-
-void log_end(net::ssl::context& tls) {
-  if (auto text = warn_of_end(tls, system_clock_source().wall_ms() / 1000))
-    spdlog::warn("{}", *text);
+void log_ends(const tls_context& tls) {
+  for (auto& text : tls.warnings(system_clock_source().wall_ms() / 1000))
+    logger::warn("{}", text);
 }
 
 } // namespace
 
 listener::listener(std::vector<worker*> workers, broker_context& broker)
-  : workers_(std::move(workers)),
-    broker_(broker),
-    acceptor_(workers_.front()->context()),
-    pause_(workers_.front()->context()),
-    look_again_(workers_.front()->context()) {
+  : workers_(std::move(workers)), broker_(broker), look_again_(workers_.front()->context()) {
   // nop
 }
 
-status listener::open(const server_config& x) {
+status listener::open(const server_config& x, std::span<const handed_socket> handed) {
   for (auto& text : x.proxy_protocol) {
     auto block = address_block::parse(text);
     if (!block)
       return failure{errc::invalid_configuration, "server.proxy-protocol: " + block.error().detail};
     greeting_.push_back(*block);
   }
-  auto& host_and_port = x.listen;
-  auto address = listen_address::parse(host_and_port);
-  if (!address)
-    return address.error();
-  boost::system::error_code ec;
-  tcp::endpoint where{net::ip::make_address(address->host, ec), address->port};
-  acceptor_.open(where.protocol(), ec);
-  if (!ec)
-    acceptor_.set_option(net::socket_base::reuse_address(true), ec);
-  if (!ec)
-    acceptor_.bind(where, ec);
-  if (!ec)
-    acceptor_.listen(4096, ec);
-  ask_after_silence(acceptor_);
-  if (ec)
-    return failure{errc::invalid_configuration,
-                   "server.listen: cannot listen on " + host_and_port + ": " + ec.message()};
-  return std::nullopt;
+  auto& home = workers_.front()->context();
+  auto add = [&](result<entrance> opened, door by) {
+    if (!opened)
+      return status{opened.error()};
+    entries_.push_back(std::make_unique<entry>(std::move(*opened), by, home));
+    return status{};
+  };
+  status wrong;
+  for (auto& socket : handed)
+    if (!wrong)
+      wrong = add(take_entrance(home, socket.descriptor),
+                  socket.name == "operators" ? door::operators : door::clients);
+  if (handed.empty())
+    wrong = add(open_entrance(home, x.listen, "server.listen"), door::clients);
+  for (auto& where : x.listen_also)
+    if (!wrong)
+      wrong = add(open_entrance(home, where, "server.listen-also"), door::clients);
+  if (!wrong && !x.operators_listen.empty())
+    wrong =
+      add(open_entrance(home, x.operators_listen, "server.operators-listen"), door::operators);
+  return wrong;
 }
 
-void listener::set_tls(std::shared_ptr<net::ssl::context> tls) {
-  broker_.stats->certificate_end = static_cast<uint64_t>(end_of_certificate(*tls));
-  log_end(*tls);
+void listener::set_tls(std::shared_ptr<tls_context> tls) {
+  broker_.stats->certificate_end = static_cast<uint64_t>(tls->end());
+  log_ends(*tls);
   std::lock_guard guard{mutex_};
   tls_ = std::move(tls);
 }
 
-std::shared_ptr<net::ssl::context> listener::current_tls() {
+std::shared_ptr<tls_context> listener::current_tls() {
   std::lock_guard guard{mutex_};
   return tls_;
 }
 
 void listener::start() {
-  accept();
+  for (auto& x : entries_)
+    accept(*x);
   look_at_certificate_daily();
 }
 
@@ -114,61 +103,69 @@ void listener::look_at_certificate_daily() {
     if (stopped)
       return;
     if (auto tls = current_tls())
-      log_end(*tls);
+      log_ends(*tls);
     look_at_certificate_daily();
   });
 }
 
 void listener::close() {
   boost::system::error_code ignored;
-  pause_.cancel();
   look_again_.cancel();
-  acceptor_.close(ignored);
+  for (auto& x : entries_) {
+    x->pause.cancel();
+    x->way.socket.close(ignored);
+    if (x->way.is_own_file)
+      ::unlink(x->way.address.c_str());
+  }
 }
 
 std::string listener::address() const {
-  boost::system::error_code ec;
-  auto x = acceptor_.local_endpoint(ec);
-  auto host = x.address().to_string();
-  return (x.address().is_v6() ? "[" + host + "]" : host) + ":" + std::to_string(x.port());
+  return entries_.front()->way.address;
 }
 
-void listener::accept() {
+std::vector<std::string> listener::addresses() const {
+  std::vector<std::string> all;
+  for (auto& x : entries_)
+    all.push_back(x->way.address);
+  return all;
+}
+
+void listener::accept(entry& at) {
   auto& home = *workers_[next_++ % workers_.size()];
-  acceptor_.async_accept(home.context(),
-                         [this, &home](boost::system::error_code ec, tcp::socket socket) {
-                           if (ec == net::error::operation_aborted || !acceptor_.is_open())
-                             return;
-                           if (!ec) {
-                             take(std::move(socket), home);
-                             return accept();
-                           }
-                           auto now = std::chrono::steady_clock::now();
-                           if (now - warned_ >= pause_between_warnings) {
-                             warned_ = now;
-                             spdlog::warn("accept failed err=\"{}\" retry_ms={}", ec.message(),
-                                          pause_after_failure.count());
-                           }
-                           pause_.expires_after(pause_after_failure);
-                           pause_.async_wait([this](boost::system::error_code stopped) {
-                             if (!stopped)
-                               accept();
-                           });
-                         });
+  at.way.socket.async_accept(home.context(),
+                             [this, &home, &at](boost::system::error_code ec, tcp::socket socket) {
+                               if (ec == net::error::operation_aborted || !at.way.socket.is_open())
+                                 return;
+                               if (!ec) {
+                                 take(std::move(socket), home, at);
+                                 return accept(at);
+                               }
+                               auto now = std::chrono::steady_clock::now();
+                               if (now - warned_ >= pause_between_warnings) {
+                                 warned_ = now;
+                                 logger::warn("accept failed err=\"{}\" retry_ms={}", ec.message(),
+                                              pause_after_failure.count());
+                               }
+                               at.pause.expires_after(pause_after_failure);
+                               at.pause.async_wait([this, &at](boost::system::error_code stopped) {
+                                 if (!stopped)
+                                   accept(at);
+                               });
+                             });
 }
 
 /// Whether the connection begins with the PROXY protocol.
-bool listener::is_greeted(const tcp::socket& socket) const {
+bool listener::is_greeted(tcp::socket& socket) const {
   if (greeting_.empty())
     return false;
-  boost::system::error_code ec;
-  auto address = ip_address::parse(socket.remote_endpoint(ec).address().to_string());
-  return !ec && address && std::any_of(greeting_.begin(), greeting_.end(), [&](auto& x) {
-    return x.contains(*address);
-  });
+  auto peer = name_of_peer(socket);
+  auto address = ip_address::parse(peer.substr(0, peer.rfind(':')));
+  return address && std::any_of(greeting_.begin(), greeting_.end(), [&](auto& x) {
+           return x.contains(*address);
+         });
 }
 
-void listener::take(tcp::socket socket, worker& home) {
+void listener::take(tcp::socket socket, worker& home, const entry& at) {
   auto& stats = *broker_.stats;
   add(stats.connections_total);
   if (value(stats.connections_open) >= broker_.connections_max) {
@@ -176,13 +173,14 @@ void listener::take(tcp::socket socket, worker& home) {
     return; // closing is the answer: an EventSource comes back
   }
   add(stats.connections_open);
-  auto tls = current_tls();
-  net::post(home.context(), [this, &home, tls, s = std::move(socket)]() mutable {
+  // A socket in the file system is a proxy's of this machine, which has done that.
+  auto tls = is_socket_path(at.way.address) ? nullptr : current_tls();
+  net::post(home.context(), [this, &home, by = at.by, tls, s = std::move(socket)]() mutable {
     end_if_unacknowledged(s, home.home().settings().limits.write_timeout);
     auto greeted = is_greeted(s);
     auto io = tls ? make_tls_transport(std::move(s), tls, greeted)
                   : make_plain_transport(std::move(s), greeted);
-    std::make_shared<session>(home, broker_, std::move(io))->start();
+    std::make_shared<session>(home, broker_, std::move(io), by)->start();
   });
 }
 

@@ -1,5 +1,7 @@
 #include "http/metrics.hpp"
 
+#include "tidings/clock.hpp"
+
 #include <prometheus/metric_family.h>
 #include <prometheus/text_serializer.h>
 
@@ -26,6 +28,17 @@ public:
              std::vector<ClientMetric::Label> labels = {}) {
     auto& metric = add(name, help, MetricType::Gauge, std::move(labels));
     metric.gauge.value = x;
+  }
+
+  void histogram(const char* name, const char* help, const duration_counts& xs) {
+    constexpr double us_per_second = 1e6;
+    auto& x = add(name, help, MetricType::Histogram, {}).histogram;
+    for (auto bound : duration_counts::bounds_us) {
+      x.sample_count += xs.count(x.bucket.size());
+      x.bucket.push_back({x.sample_count, static_cast<double>(bound) / us_per_second});
+    }
+    x.sample_count += xs.count(x.bucket.size());
+    x.sample_sum = static_cast<double>(xs.sum_us()) / us_per_second;
   }
 
   std::string text() const {
@@ -93,7 +106,8 @@ uint64_t resident_bytes() {
 
 } // namespace
 
-std::string render_metrics(const statistics& stats, const store_statistics& store,
+std::string render_metrics(const statistics& stats, const request_counts& requests,
+                           const store_statistics& store, uint64_t reserve_bytes,
                            const cluster_board* cluster, const std::string& not_ready,
                            size_t actors, const std::string& version) {
   families f;
@@ -153,15 +167,37 @@ std::string render_metrics(const statistics& stats, const store_statistics& stor
             value(stats.mailbox_changes));
   f.gauge("tidings_subscribed_topics", "Distinct topics and patterns of open streams",
           static_cast<double>(value(stats.subscribed_topics)));
+  f.histogram("tidings_publish_store_seconds",
+              "How long it took to write the group that an event was in", stats.publish_store);
+  f.histogram("tidings_publish_answer_seconds",
+              "From the end of a request that publishes to its answer", stats.publish_answer);
+  f.histogram("tidings_delivery_seconds",
+              "From the end of the request that published an event to the socket of a live stream",
+              stats.delivery);
   f.counter("tidings_requests_total", "HTTP requests", value(stats.requests));
+  requests.for_each([&f](auto route, auto method, auto status, uint64_t n) {
+    f.counter("tidings_http_requests_total", "Answered HTTP requests", n,
+              {{"method", std::string{method}},
+               {"route", std::string{route}},
+               {"status", std::string{status}}});
+  });
   f.counter("tidings_requests_refused_total", "HTTP requests refused before a handler saw them",
             value(stats.requests_refused));
   f.counter("tidings_reloads_total", "Configurations taken over on SIGHUP", value(stats.reloads));
   f.counter("tidings_reloads_failed_total", "Configurations refused on SIGHUP",
             value(stats.reloads_failed));
+  if (auto fetched = static_cast<int64_t>(value(stats.keys_fetched)); fetched != 0) {
+    auto age_s = system_clock_source().wall_ms() / 1000 - fetched;
+    f.gauge("tidings_auth_keys_age_seconds",
+            "Since when the keys of an identity provider are there", static_cast<double>(age_s));
+  }
+  f.counter("tidings_auth_key_fetches_failed_total", "Times that an identity provider gave no keys",
+            value(stats.key_fetches_failed));
   f.gauge("tidings_store_bytes", "Bytes on disk", static_cast<double>(store.disk_bytes));
   f.gauge("tidings_store_free_bytes", "Bytes free on the file system",
           static_cast<double>(store.free_bytes));
+  f.gauge("tidings_store_reserve_bytes", "Free bytes below which publishes are refused",
+          static_cast<double>(reserve_bytes));
   f.gauge("tidings_store_memory_bytes", "Memory of the store",
           static_cast<double>(store.memory_bytes));
   f.gauge("tidings_store_clock_ahead",
@@ -169,6 +205,8 @@ std::string render_metrics(const statistics& stats, const store_statistics& stor
           store.clock_is_ahead ? 1 : 0);
   f.gauge("tidings_store_damaged", "Whether the disk is known to have damaged table files",
           store.is_damaged ? 1 : 0);
+  f.gauge("tidings_erasures_overdue", "Erasures of which files should not hold anything any more",
+          static_cast<double>(store.overdue_erasures));
   f.gauge("tidings_store_last_position", "Position of the newest record",
           static_cast<double>(to_integer(store.last)));
   if (auto end = value(stats.certificate_end); end != 0)

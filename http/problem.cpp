@@ -36,6 +36,8 @@ description describe(errc x) noexcept {
       return {406, "Not acceptable"};
     case errc::unsupported_media_type:
       return {415, "Unsupported media type"};
+    case errc::erased:
+      return {410, "Erased"};
     case errc::payload_too_large:
       return {413, "Payload too large"};
     case errc::header_too_large:
@@ -78,6 +80,8 @@ description describe(errc x) noexcept {
       return {409, "Change under way"};
     case errc::member_unreachable:
       return {503, "Member unreachable", 2};
+    case errc::keys_unavailable:
+      return {503, "Keys unavailable", 5};
     case errc::indeterminate:
       return {504, "Indeterminate"};
     case errc::shutting_down:
@@ -109,6 +113,7 @@ response make(const failure& x, unsigned status) {
     y.headers.emplace_back("Retry-After", std::to_string(what.retry_seconds));
   if (y.status == 401)
     y.headers.emplace_back("WWW-Authenticate", "Bearer");
+  y.why = x;
   return y;
 }
 

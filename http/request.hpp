@@ -8,6 +8,7 @@
 #include <boost/beast/http/fields.hpp>
 #include <boost/beast/http/verb.hpp>
 
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -15,6 +16,12 @@
 namespace tidings::http {
 
 namespace bhttp = boost::beast::http;
+
+/// By which address a client came in.
+enum class door : uint8_t {
+  clients,
+  operators, ///< server.operators-listen
+};
 
 /// A request as handlers see it.
 struct request {
@@ -24,6 +31,7 @@ struct request {
   const bhttp::fields* fields = nullptr;
   std::string body; ///< whole; empty for handlers that take it in pieces
   bool http11 = true;
+  door by = door::clients;
   caller_ptr who; ///< who makes it; nullptr: anybody may do everything
 
   /// The value of a header field; empty if there is none.

@@ -83,17 +83,29 @@ public:
 
 protected:
   /// @param peer IP address of the other end
-  request_context(worker& home, broker_context& broker, std::string peer);
+  request_context(worker& home, broker_context& broker, std::string peer, door by);
 
   /// Finds out who asks, before anything else looks at the request, and who makes the answer.
+  /// @returns nullptr: a key has to be fetched first, and `on_keys` tells when to try again
   std::shared_ptr<exchange> let_in(request& x);
+
+  virtual void on_keys() = 0;
 
   /// The headers that an answer in pieces begins with.
   header_list head_of_pieces(const request& asked, std::string_view content_type) const;
 
-  /// Adds what answers to pages of other origins need.
+  /// Adds what every answer has and what pages of other origins need; counts it, and logs it if it
+  /// is a refusal.
   /// @returns whether it is still the same answer: it may be more than the broker holds at a time
   bool complete(response& x) const;
+
+  /// Counts an answer that is not a `response`.
+  void count_answer(unsigned status) const;
+
+  /// One line, if there have not been too many.
+  /// @param x with a reason
+  /// @param id of the request
+  void log_refusal(const response& x, std::string_view id) const;
 
   /// The answer to a request that no handler is to see, or to see more of; counts it.
   response refusal(const failure& why, unsigned status);
@@ -119,6 +131,7 @@ protected:
 
   worker& home_;
   broker_context& broker_;
+  const door door_;
   std::string peer_;
   std::string client_; // that a proxy names; empty: the same
   std::unique_ptr<request_reader> reader_;
@@ -130,6 +143,16 @@ protected:
   bool paused_ = false;                      // a streaming handler does not want more now
 
 private:
+  void name(response& x) const;
+
+  /// The present request; an empty one if it could not be read.
+  const request& what_was_asked() const;
+
+  /// @returns nullopt if `let_in` has to
+  std::optional<result<caller_ptr>> find_caller(const authenticator& gate, uint64_t keys_version,
+                                                request& x);
+
+  uint64_t key_round_ = 0; // see key_supply::await
   statistics::counter* held_in_ = nullptr;
   size_t held_ = 0;
 };

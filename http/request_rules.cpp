@@ -316,7 +316,7 @@ private:
         return {"Transfer-Encoding needs HTTP/1.1"};
     }
     auto carries = has_body_ || (seen_ & coding_field) != 0;
-    if (carries && method_ != "POST" && method_ != "PUT" && method_ != "PATCH")
+    if (carries && !may_have_body(method_))
       return {"a request with this method cannot have a body"};
     return fine;
   }

@@ -32,4 +32,9 @@ std::optional<request_violation> check_partial_head(std::string_view bytes,
 std::optional<request_violation> check_request_head(std::string_view head,
                                                     const limits_config& limits);
 
+/// Whether a request with this method can have a body here.
+constexpr bool may_have_body(std::string_view method) noexcept {
+  return method == "POST" || method == "PUT" || method == "PATCH";
+}
+
 } // namespace tidings::http

@@ -86,6 +86,8 @@ std::string_view reason_of(unsigned status) noexcept {
       return "Accepted";
     case 204:
       return "No Content";
+    case 303:
+      return "See Other";
     case 304:
       return "Not Modified";
     case 400:
@@ -104,6 +106,8 @@ std::string_view reason_of(unsigned status) noexcept {
       return "Request Timeout";
     case 409:
       return "Conflict";
+    case 410:
+      return "Gone";
     case 413:
       return "Content Too Large";
     case 414:

@@ -1,6 +1,9 @@
 #pragma once
 
+#include "tidings/result.hpp"
+
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -16,6 +19,7 @@ struct response {
   std::string content_type; ///< empty: none
   std::string body;
   header_list headers;
+  std::optional<failure> why{}; ///< of a refusal: the body is its problem document
 };
 
 /// An answer that is JSON.

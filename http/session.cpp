@@ -5,12 +5,10 @@
 #include "http/problem.hpp"
 #include "http/request_rules.hpp"
 #include "http/stream_sink.hpp"
+#include "tidings/chunk_coding.hpp"
 #include "tidings/text.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <algorithm>
-#include <cstdio>
 
 namespace tidings::http {
 
@@ -25,8 +23,8 @@ constexpr auto retry_interval_max = milliseconds{120'000};
 
 } // namespace
 
-session::session(worker& home, broker_context& broker, std::unique_ptr<transport> socket)
-  : request_context(home, broker, socket->address()), socket_(std::move(socket)) {
+session::session(worker& home, broker_context& broker, std::unique_ptr<transport> socket, door by)
+  : request_context(home, broker, socket->address(), by), socket_(std::move(socket)) {
   // nop
 }
 
@@ -112,6 +110,9 @@ void session::process() {
         else
           go_on = process_head();
         break;
+      case state::entry:
+        go_on = process_entry();
+        break;
       case state::body:
         go_on = process_body();
         break;
@@ -161,21 +162,34 @@ bool session::process_head() {
   auto& x = reader_->content();
   keep_alive_ = reader_->keep_alive() && x.http11 && !draining_;
   head_only_ = x.method == bhttp::verb::head;
+  consume(*end);
+  state_ = state::entry;
+  return true;
+}
+
+/// Finds out who asks, and for what.
+/// @returns whether to go on in the next state
+bool session::process_entry() {
+  auto& limits = settings().limits;
+  auto& x = reader_->content();
   exchange_ = let_in(x);
+  if (!exchange_) { // until `on_keys`
+    home_.clear_deadline(*this);
+    return false;
+  }
   auto claimed = reader_->content_length();
   if (!exchange_->wants_body() && claimed > refused_body_bytes_max)
-    return refuse_without_body(*end);
+    return refuse_without_body();
   if (!exchange_->streams() && claimed > limits.body_bytes) {
     fail(body_too_long(limits), 413);
     return false;
   }
-  if (reader_->expects_continue() && x.http11 && !reader_->done() && *end == in_used_) {
+  if (reader_->expects_continue() && x.http11 && !reader_->done() && in_used_ == 0) {
     if (!exchange_->wants_body())
-      return refuse_without_body(*end);
+      return refuse_without_body();
     out_ += "HTTP/1.1 100 Continue\r\n\r\n";
     flush();
   }
-  consume(*end);
   state_ = state::body;
   home_.set_deadline(*this, limits.body_timeout);
   if (exchange_->streams()) {
@@ -188,8 +202,7 @@ bool session::process_head() {
 
 /// Answers a refused request before its body, which costs the connection.
 /// @returns whether to go on in the next state
-bool session::refuse_without_body(size_t head_bytes) {
-  consume(head_bytes);
+bool session::refuse_without_body() {
   state_ = state::handling;
   home_.clear_deadline(*this);
   auto keep = exchange_;
@@ -214,7 +227,7 @@ bool session::process_body() {
     }
     consume(*used);
     if (!exchange_->wants_body() && reader_->body_bytes() > refused_body_bytes_max)
-      return refuse_without_body(0);
+      return refuse_without_body();
     if (!exchange_->streams() && !hold(broker_.stats->body_bytes, reader_->body_bytes())) {
       fail(held_too_much("requests", limits), 503);
       return false;
@@ -279,7 +292,7 @@ bool session::speaks_http2() {
   state_ = state::closed;
   home_.clear_deadline(*this);
   home_.dismiss(*this);
-  std::make_shared<http2_session>(home_, broker_, std::move(socket_))->start(received);
+  std::make_shared<http2_session>(home_, broker_, std::move(socket_), door_)->start(received);
   return true;
 }
 
@@ -289,6 +302,11 @@ void session::resume_body() {
   paused_ = false;
   home_.set_deadline(*this, settings().limits.body_timeout);
   process();
+}
+
+void session::on_keys() {
+  if (state_ == state::entry)
+    process();
 }
 
 void session::consume(size_t n) {
@@ -310,6 +328,7 @@ void session::respond(const response& x) {
 }
 
 void session::respond_head(const header_list& x) {
+  count_answer(200);
   out_ += head_text(x, true);
   begin_answer();
   flush();
@@ -337,6 +356,7 @@ void session::begin_answer() {
 }
 
 void session::begin_streaming(std::string_view content_type) {
+  count_answer(200);
   auto& x = reader_->content();
   chunked_answer_ = x.http11;
   if (!chunked_answer_)
@@ -348,14 +368,11 @@ void session::begin_streaming(std::string_view content_type) {
 void session::write_piece(std::string_view bytes) {
   if (bytes.empty() || state_ == state::closed)
     return;
-  if (chunked_answer_) {
-    char head[20];
-    auto n = std::snprintf(head, sizeof head, "%zx\r\n", bytes.size());
-    out_.append(head, static_cast<size_t>(n));
-  }
+  if (chunked_answer_)
+    chunk_coding::append_head(out_, bytes.size());
   out_ += bytes;
   if (chunked_answer_)
-    out_ += "\r\n";
+    out_ += chunk_coding::end_of_chunk;
   flush();
 }
 
@@ -365,15 +382,17 @@ void session::end_streaming() {
   if (!body_done_)
     keep_alive_ = false;
   if (chunked_answer_)
-    out_ += "0\r\n\r\n";
+    out_ += chunk_coding::end_of_body;
   answer_done_ = true;
   flush();
 }
 
 void session::fail(const failure& why, unsigned status) {
   auto answer = refusal(why, status);
-  if (answer_begun_) // its header is out: another cannot follow
+  if (answer_begun_) { // its header is out: another cannot follow
+    log_refusal(answer, {});
     return close();
+  }
   keep_alive_ = false;
   state_ = state::handling;
   answer_done_ = false;
@@ -496,6 +515,7 @@ void session::close() {
 /// Gives the socket to the stream: the session is over.
 std::shared_ptr<byte_sink> session::begin_stream(const header_list& x,
                                                  std::shared_ptr<const void> kept) {
+  count_answer(200);
   out_.erase(0, std::exchange(out_begin_, 0));
   auto header = std::exchange(out_, {}) + head_text(x, true); // behind what is not taken yet
   state_ = state::closed;

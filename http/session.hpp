@@ -14,7 +14,7 @@ namespace tidings::http {
 /// that sends faster than it is served waits in its own socket.
 class session : public request_context, public connection, public transport::user {
 public:
-  session(worker& home, broker_context& broker, std::unique_ptr<transport> socket);
+  session(worker& home, broker_context& broker, std::unique_ptr<transport> socket, door by);
 
   ~session() override;
 
@@ -37,6 +37,8 @@ public:
 
   void resume_body() override;
 
+  void on_keys() override;
+
   // -- transport::user and timed
 
   void on_read(error_code ec, size_t n) override;
@@ -44,7 +46,7 @@ public:
   void on_deadline() override;
 
 private:
-  enum class state : uint8_t { handshake, head, body, handling, lingering, closed };
+  enum class state : uint8_t { handshake, head, entry, body, handling, lingering, closed };
 
   std::shared_ptr<session> me() {
     return std::static_pointer_cast<session>(shared_from_this());
@@ -54,7 +56,8 @@ private:
   void process();
   bool process_head();
   bool speaks_http2();
-  bool refuse_without_body(size_t head_bytes);
+  bool process_entry();
+  bool refuse_without_body();
   bool process_body();
   void consume(size_t n);
   void fail(const failure& why, unsigned status);

@@ -2,6 +2,7 @@
 
 #include "http/gate.hpp"
 #include "tidings/cursor.hpp"
+#include "tidings/presence.hpp"
 #include "tidings/text.hpp"
 #include "tidings/units.hpp"
 
@@ -16,11 +17,18 @@ using std::chrono::seconds;
 
 // -- what ----------------------------------------------------------------------------------------
 
-status add_pattern(std::vector<topic_pattern>& to, std::string_view text,
+/// Adds what a query names. `$mailbox/me` is the caller's: who asks may not know their own id.
+status add_pattern(std::vector<topic_pattern>& to, std::string_view text, const request& by,
                    const limits_config& limits) {
   if (to.size() == limits.topics_per_stream)
     return bad_parameter("a stream can ask for at most " + std::to_string(limits.topics_per_stream)
                          + " topics and patterns");
+  std::string own;
+  if (text == mailbox_topic("me")) {
+    if (!by.who || by.who->user.empty())
+      return failure{errc::unauthorized, "`me` is nobody: sign in, or name the user"};
+    text = own = mailbox_topic(by.who->user);
+  }
   auto x = topic_pattern::parse(text);
   if (!x)
     return x.error();
@@ -68,18 +76,18 @@ result<subscription_ptr> parse_subscription(const request& x, const limits_confi
     auto topic = topic_of_path(x.raw_path);
     if (!topic)
       return topic.error();
-    if (auto why = add_pattern(patterns, *topic, limits))
+    if (auto why = add_pattern(patterns, *topic, x, limits))
       return *why;
   }
   for (auto& [name, value] : x.query) {
     if (name == "topic") {
-      if (auto why = add_pattern(patterns, value, limits))
+      if (auto why = add_pattern(patterns, value, x, limits))
         return *why;
     } else if (name == "topics") {
       auto rest = std::string_view{value};
       while (true) {
         auto end = std::min(rest.find(','), rest.size());
-        if (auto why = add_pattern(patterns, rest.substr(0, end), limits))
+        if (auto why = add_pattern(patterns, rest.substr(0, end), x, limits))
           return *why;
         if (end == rest.size())
           break;
@@ -151,9 +159,13 @@ result<subscription_ptr> readable_part(const request& x, std::vector<topic_patte
   if (!x.who || x.who->how == caller::way::open)
     return std::make_shared<const subscription>(std::move(patterns), std::nullopt,
                                                 std::move(types));
-  auto& rights = x.who->subscribe;
+  auto rights = x.who->subscribe;
   for (auto& pattern : patterns)
-    if (pattern.is_exact() && !rights.permits(pattern.text()))
+    if (auto topic = topic_of_presence(pattern.text()); !topic.empty()) {
+      if (!may_see_listeners(x.who, topic))
+        return lacking(x.who, "you may not see who listens to '" + for_log(topic) + "'");
+      rights.add_exact(pattern.text());
+    } else if (pattern.is_exact() && !rights.permits(pattern.text()))
       return lacking(x.who, "you may not read '" + for_log(pattern.text()) + "'");
   auto narrow = std::all_of(patterns.begin(), patterns.end(), [](auto& p) { return p.is_exact(); });
   if (rights.key().empty() && (patterns.empty() || !narrow))
@@ -225,9 +237,9 @@ result<stream_parameters> parse_stream_parameters(const request& x, representati
 
 result<page_parameters> parse_page_parameters(const request& x, const limits_config& limits,
                                               int64_t now_ms) {
-  if (auto why = x.query.check_names(
-        {"since", "last_event_id", "lastEventId", "until", "limit", "reverse", "wait"},
-        {"topic", "topics", "type"}))
+  if (auto why = x.query.check_names({"since", "last_event_id", "lastEventId", "until", "limit",
+                                      "reverse", "wait", "only_holders"},
+                                     {"topic", "topics", "type"}))
     return *why;
   page_parameters y;
   auto who = parse_subscription(x, limits);
@@ -256,6 +268,10 @@ result<page_parameters> parse_page_parameters(const request& x, const limits_con
   if (!reverse)
     return reverse.error();
   y.page.reverse = *reverse;
+  auto only_holders = parse_switch(x, "only_holders");
+  if (!only_holders)
+    return only_holders.error();
+  y.page.only_holders = *only_holders;
   if (auto text = x.query.first("wait")) {
     auto wait = parse_duration(*text);
     if (!wait || *wait > limits.wait_max)

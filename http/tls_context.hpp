@@ -7,19 +7,41 @@
 
 #include <cstdint>
 #include <memory>
-#include <optional>
 #include <string>
+#include <vector>
 
 namespace tidings::http {
 
-/// Reads certificate and key: TLS 1.2 and newer. Fails with errc::invalid_configuration and names
-/// the file.
-result<std::shared_ptr<boost::asio::ssl::context>> make_tls_context(const tls_config& cfg);
+/// The certificates that clients are shown: the one for the name that they ask for, or the first.
+class tls_context {
+public:
+  /// Reads certificates and keys. Fails with errc::invalid_configuration and names each file that
+  /// is wrong.
+  static result<std::shared_ptr<tls_context>> make(const tls_config& cfg);
 
-/// When the first certificate of the chain ends that clients see: a Unix time in seconds.
-int64_t end_of_certificate(boost::asio::ssl::context& tls);
+  /// What connections begin with, which share the ownership of this.
+  boost::asio::ssl::context& first() noexcept {
+    return entries_.front().context;
+  }
 
-/// What to tell the operator when that is near or has passed.
-std::optional<std::string> warn_of_end(boost::asio::ssl::context& tls, int64_t now_s);
+  /// When the first certificate ends that clients see, of any chain: a Unix time in seconds.
+  int64_t end() const;
+
+  /// What to tell the operator about certificates whose end is near or has passed.
+  std::vector<std::string> warnings(int64_t now_s) const;
+
+private:
+  struct entry {
+    std::string setting;
+    boost::asio::ssl::context context;
+  };
+
+  /// @param section of the settings `certificate` and `key`
+  status add(std::string section, const std::string& certificate, const std::string& key);
+
+  static int choose_certificate(SSL* connection, int* alert, void* self);
+
+  std::vector<entry> entries_;
+};
 
 } // namespace tidings::http

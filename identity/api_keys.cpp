@@ -16,7 +16,8 @@ std::string_view text_of(const openssl::sha256_digest& x) noexcept {
 /// Changes when the key or what it may do does.
 uint64_t basis_of(const auth_api_key& x, const caller& who) {
   return openssl::mark_of(x.name + '\n' + x.sha256 + '\n' + who.publish.key() + "\n\n"
-                          + who.subscribe.key() + (who.admin ? "\nadmin" : ""));
+                          + who.subscribe.key() + (who.admin ? "\nadmin" : "")
+                          + (who.metrics ? "\nmetrics" : ""));
 }
 
 } // namespace
@@ -47,6 +48,7 @@ result<api_keys> api_keys::make(const std::vector<auth_api_key>& keys) {
     to.who.publish = *std::move(publish);
     to.who.subscribe = *std::move(subscribe);
     to.who.admin = x.admin;
+    to.who.metrics = x.metrics;
     to.who.key_name = x.name;
     to.who.basis = basis_of(x, to.who);
     made.entries_.push_back(std::move(to));

@@ -52,8 +52,11 @@ class agreement {
 public:
   /// @param name of what was offered, for people
   status take(const char* name, result<caller> offer) {
-    if (!offer)
-      return unauthorized(std::string{name} + " was refused: " + offer.error().detail);
+    if (!offer) {
+      auto& why = offer.error();
+      auto refuse = why.code == errc::keys_unavailable ? unknown_key : unauthorized;
+      return refuse(std::string{name} + " was refused: " + why.detail);
+    }
     if (!who_) {
       who_ = *std::move(offer);
       user_ = who_->user;
@@ -76,11 +79,32 @@ private:
   std::string user_; // that any of them named
 };
 
+/// A caller who may just this.
+/// @param name of the two settings, without their ends
+result<caller> rights_of(const std::string& name, const std::vector<std::string>& publish,
+                         const std::vector<std::string>& subscribe) {
+  auto publishes = topic_rights::parse(publish);
+  if (!publishes)
+    return failure{errc::invalid_configuration, name + "-publish: " + publishes.error().detail};
+  auto subscribes = topic_rights::parse(subscribe);
+  if (!subscribes)
+    return failure{errc::invalid_configuration, name + "-subscribe: " + subscribes.error().detail};
+  caller x;
+  x.publish = *std::move(publishes);
+  x.subscribe = *std::move(subscribes);
+  return x;
+}
+
+uint64_t basis_of(const std::string& name, const caller& x) {
+  return openssl::mark_of(name + '\n' + x.publish.key() + "\n\n" + x.subscribe.key());
+}
+
 } // namespace
 
-authenticator::authenticator(const auth_config& x, key_ring keys, api_keys programs,
-                             proxy_trust proxies)
-  : tokens_(std::move(keys), token_rules_of(x)),
+authenticator::authenticator(const auth_config& x, key_ring keys, token_rules rules,
+                             api_keys programs, proxy_trust proxies)
+  : config_(x),
+    tokens_(std::move(keys), std::move(rules)),
     programs_(std::move(programs)),
     proxies_(std::move(proxies)),
     cookie_(x.cookie),
@@ -98,23 +122,38 @@ authenticator::make(const auth_config& x, std::shared_ptr<const revocations> rev
   auto keys = key_ring::load(x.keys);
   if (!keys)
     return keys.error();
+  return make(x, *std::move(keys), std::move(revoked));
+}
+
+std::shared_ptr<const authenticator> authenticator::with(const published_keys& x) const {
+  return *make(config_, tokens_.keys().with(x), revoked_); // it could be made before
+}
+
+result<std::shared_ptr<const authenticator>>
+authenticator::make(const auth_config& x, key_ring keys,
+                    std::shared_ptr<const revocations> revoked) {
   auto programs = api_keys::make(x.api_keys);
   if (!programs)
     return programs.error();
   auto proxies = proxy_trust::make(x);
   if (!proxies)
     return proxies.error();
-  auto publish = topic_rights::parse(x.anonymous_publish);
-  if (!publish)
-    return failure{errc::invalid_configuration,
-                   "auth.anonymous-publish: " + publish.error().detail};
-  auto subscribe = topic_rights::parse(x.anonymous_subscribe);
-  if (!subscribe)
-    return failure{errc::invalid_configuration,
-                   "auth.anonymous-subscribe: " + subscribe.error().detail};
-  std::shared_ptr<authenticator> made{
-    new authenticator{x, *std::move(keys), *std::move(programs), *std::move(proxies)}};
+  auto rules = token_rules_of(x);
+  if (!rules)
+    return rules.error();
+  auto of_nobody = rights_of("auth.anonymous", x.anonymous_publish, x.anonymous_subscribe);
+  if (!of_nobody)
+    return of_nobody.error();
+  auto of_users = rights_of("auth.user", x.user_publish, x.user_subscribe);
+  if (!of_users)
+    return of_users.error();
+  auto presence = topic_rights::parse(x.presence);
+  if (!presence)
+    return failure{errc::invalid_configuration, "auth.presence: " + presence.error().detail};
+  std::shared_ptr<authenticator> made{new authenticator{x, std::move(keys), *std::move(rules),
+                                                        *std::move(programs), *std::move(proxies)}};
   made->revoked_ = std::move(revoked);
+  made->presence_ = std::make_shared<const topic_rights>(*std::move(presence));
   auto& nobody = made->nobody_;
   if (made->open_) {
     nobody.how = caller::way::open;
@@ -122,13 +161,18 @@ authenticator::make(const auth_config& x, std::shared_ptr<const revocations> rev
     nobody.subscribe = topic_rights::all();
     nobody.admin = true;
   } else {
-    nobody.publish = *std::move(publish);
-    nobody.subscribe = *std::move(subscribe);
+    nobody = *std::move(of_nobody);
   }
-  nobody.basis = openssl::mark_of(std::string{to_string(nobody.how)} + '\n' + nobody.publish.key()
-                                  + "\n\n" + nobody.subscribe.key());
+  nobody.presence = made->presence_;
+  nobody.basis = basis_of(to_string(nobody.how), nobody);
+  auto& user = made->user_;
+  user = *std::move(of_users);
+  user.publish.add(nobody.publish);
+  user.subscribe.add(nobody.subscribe);
+  user.basis = basis_of("user", user);
   for (size_t i = 0, count = made->bases_.size(); i < count; ++i)
-    made->bases_.push_back(made->bases_[i] ^ nobody.basis); // see grant_what_nobody_has
+    for (auto more : {nobody.basis, user.basis}) // see grant_what_all_have
+      made->bases_.push_back(made->bases_[i] ^ more);
   made->bases_.push_back(nobody.basis);
   made->shared_nobody_ = std::make_shared<const caller>(nobody);
   return std::shared_ptr<const authenticator>{std::move(made)};
@@ -162,7 +206,7 @@ result<caller> authenticator::authenticate(const credentials& x, int64_t now_ms)
     }
   }
   // A cookie comes by itself: one of another broker on this host must not lock anybody out.
-  if (x.cookie && !cookie_.empty() && tokens_.has_keys()) {
+  if (x.cookie && !cookie_.empty() && !tokens_.keys().empty()) {
     auto value = find_cookie(*x.cookie, cookie_);
     auto offered = !value || value->has_value();
     if (offered)
@@ -189,28 +233,27 @@ result<caller> authenticator::authenticate(const credentials& x, int64_t now_ms)
     if (auto why = all.take("the API key", programs_.identify(*program)))
       return *why;
   if (all.who()) {
-    grant_what_nobody_has(*all.who());
+    grant_what_all_have(*all.who());
+    all.who()->presence = presence_;
     return *std::move(all.who());
   }
   return open_ ? open_caller(x) : nobody_;
 }
 
-void authenticator::grant_what_nobody_has(caller& x) const {
+void authenticator::grant_what_all_have(caller& x) const {
   if (open_)
     return;
-  auto lacks = [](const topic_rights& has, const topic_rights& others) {
-    return has.patterns().empty() && !others.patterns().empty();
+  auto& all = x.user.empty() ? nobody_ : user_;
+  auto gains = [&x](topic_rights& has, const topic_rights& others) {
+    if (others.patterns().empty() || (!x.has_role && !has.patterns().empty()))
+      return false;
+    has.add(others);
+    return true;
   };
-  auto publishes = lacks(x.publish, nobody_.publish);
-  auto subscribes = lacks(x.subscribe, nobody_.subscribe);
-  if (publishes)
-    x.publish = nobody_.publish;
-  if (subscribes) {
-    x.subscribe = nobody_.subscribe;
-    permit_own_topics(x);
-  }
+  auto publishes = gains(x.publish, all.publish);
+  auto subscribes = gains(x.subscribe, all.subscribe);
   if (publishes || subscribes)
-    x.basis ^= nobody_.basis; // so that the caller goes with these rights, too
+    x.basis ^= all.basis; // so that the caller goes with these rights, too
 }
 
 result<caller> authenticator::check_token(std::string_view token, caller::way how,
@@ -238,7 +281,8 @@ result<caller> authenticator::open_caller(const credentials& x) const {
 
 bool authenticator::is_still_good(const caller& x, int64_t now_ms) const {
   auto expired = x.expires_at_ms != 0 && now_ms >= x.expires_at_ms;
-  return !expired && std::find(bases_.begin(), bases_.end(), x.basis) != bases_.end()
+  auto saw_more = x.presence && x.presence->key() != presence_->key();
+  return !expired && !saw_more && std::find(bases_.begin(), bases_.end(), x.basis) != bases_.end()
          && !(revoked_ && revoked_->is_revoked(x));
 }
 

@@ -50,6 +50,14 @@ public:
   static result<std::shared_ptr<const authenticator>>
   make(const auth_config& x, std::shared_ptr<const revocations> revoked = nullptr);
 
+  /// The same authenticator with other keys from URLs.
+  std::shared_ptr<const authenticator> with(const published_keys& x) const;
+
+  /// Whether it has keys from URLs, see key_ring::may_change.
+  bool keys_may_change() const noexcept {
+    return tokens_.keys().may_change();
+  }
+
   /// Who makes a request. Fails with errc::unauthorized; the detail is for the client and holds
   /// nothing of its credentials.
   ///
@@ -83,21 +91,28 @@ public:
   bool is_still_good(const caller& x, int64_t now_ms) const;
 
 private:
-  authenticator(const auth_config& x, key_ring keys, api_keys programs, proxy_trust proxies);
+  authenticator(const auth_config& x, key_ring keys, token_rules rules, api_keys programs,
+                proxy_trust proxies);
+
+  static result<std::shared_ptr<const authenticator>>
+  make(const auth_config& x, key_ring keys, std::shared_ptr<const revocations> revoked);
 
   result<caller> check_token(std::string_view token, caller::way how, int64_t now_ms) const;
-  /// Who signs in has never less than who does not, unless the token, key or proxy names topics.
-  void grant_what_nobody_has(caller& x) const;
+  /// Who signs in may what everybody may, unless the token, key or proxy names topics itself.
+  void grant_what_all_have(caller& x) const;
 
   result<caller> open_caller(const credentials& x) const;
 
+  auth_config config_;
   token_verifier tokens_;
   api_keys programs_;
   proxy_trust proxies_;
   std::shared_ptr<const revocations> revoked_;
   std::string cookie_;
   std::string user_header_;
-  caller nobody_; // who offers nothing
+  std::shared_ptr<const topic_rights> presence_; // see caller::presence
+  caller nobody_;                                // who offers nothing
+  caller user_;                                  // what every user may: never less than nobody
   std::shared_ptr<const caller> shared_nobody_;
   std::vector<uint64_t> bases_; // that a caller may have
   bool open_ = false;

@@ -118,6 +118,7 @@ pkey make_ed25519(const json& x) {
 result<json_web_key> make(const json& x, token_algorithm algorithm) {
   json_web_key made;
   made.id = text_of(x, "kid");
+  made.algorithm = algorithm;
   if (algorithm == token_algorithm::hs256) {
     made.secret = bytes_of_member(x, "k");
     if (made.secret.size() < secret_bytes_min)
@@ -138,6 +139,19 @@ result<json_web_key> make(const json& x, token_algorithm algorithm) {
   return made;
 }
 
+/// The keys as they stand in a JWK or JWKS.
+result<json> read_set(std::string_view content) {
+  auto root = parse_strict_object(content, errc::invalid_configuration, "looks like a JWK but");
+  if (!root)
+    return root.error();
+  auto all = json::array({*root});
+  if (root->contains("keys"))
+    all = (*root)["keys"];
+  if (!all.is_array() || all.size() > keys_max)
+    return unusable("is not a set of at most " + std::to_string(keys_max) + " keys");
+  return all;
+}
+
 } // namespace
 
 bool is_json_web_keys(std::string_view content) noexcept {
@@ -150,16 +164,11 @@ bool is_json_web_keys(std::string_view content) noexcept {
 
 result<std::vector<json_web_key>> parse_json_web_keys(std::string_view content,
                                                       token_algorithm algorithm) {
-  auto root = parse_strict_object(content, errc::invalid_configuration, "looks like a JWK but");
-  if (!root)
-    return root.error();
-  auto all = json::array({*root});
-  if (root->contains("keys"))
-    all = (*root)["keys"];
-  if (!all.is_array() || all.size() > keys_max)
-    return unusable("is not a set of at most " + std::to_string(keys_max) + " keys");
+  auto all = read_set(content);
+  if (!all)
+    return all.error();
   std::vector<json_web_key> keys;
-  for (auto& x : all) {
+  for (auto& x : *all) {
     if (!x.is_object() || !is_for(x, algorithm))
       continue;
     auto key = make(x, algorithm);
@@ -170,6 +179,22 @@ result<std::vector<json_web_key>> parse_json_web_keys(std::string_view content,
   if (keys.empty())
     return unusable(std::string{"holds no key to check "} + to_string(algorithm)
                     + " signatures with");
+  return keys;
+}
+
+result<std::vector<json_web_key>> parse_published_keys(std::string_view content,
+                                                       std::optional<token_algorithm> only) {
+  auto all = read_set(content);
+  if (!all)
+    return all.error();
+  std::vector<json_web_key> keys;
+  for (auto& x : *all)
+    for (auto algorithm : {token_algorithm::rs256, token_algorithm::es256, token_algorithm::eddsa})
+      if (x.is_object() && is_for(x, algorithm) && only.value_or(algorithm) == algorithm)
+        if (auto key = make(x, algorithm))
+          keys.push_back(*std::move(key));
+  if (keys.empty())
+    return unusable("holds no key to check signatures with");
   return keys;
 }
 

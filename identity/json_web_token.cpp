@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <sstream>
 
 namespace tidings {
 
@@ -20,6 +21,7 @@ constexpr double seconds_max = 253'402'300'799.0;
 
 constexpr size_t text_bytes_max = 512; // of `iss`, `aud`, `jti`, `kid`
 constexpr size_t audiences_max = 100;
+constexpr size_t shown_bytes_max = 1024;
 
 /// The member, or nullptr.
 const json* find(const json& x, const char* name) {
@@ -153,6 +155,16 @@ bool is_logout_token(const json& x) {
          && events->contains("http://schemas.openid.net/event/backchannel-logout");
 }
 
+status read_switch(const json& x, const char* name, bool& to) {
+  auto value = find(x, name);
+  if (value == nullptr)
+    return std::nullopt;
+  if (!value->is_boolean())
+    return unauthorized("its tidings."s + name + " is neither true nor false");
+  to = value->get<bool>();
+  return std::nullopt;
+}
+
 status read_tidings(const json& x, token_claims& to) {
   auto value = find(x, "tidings");
   if (value == nullptr)
@@ -160,18 +172,44 @@ status read_tidings(const json& x, token_claims& to) {
   if (!value->is_object())
     return unauthorized("its tidings is not an object");
   for (auto& [name, _] : value->items())
-    if (name != "publish" && name != "subscribe" && name != "admin")
-      return unauthorized("its tidings has a member beside publish, subscribe and admin");
+    if (name != "publish" && name != "subscribe" && name != "admin" && name != "metrics")
+      return unauthorized("its tidings has a member beside publish, subscribe, admin and metrics");
   if (auto why = read_rights(*value, "publish", to.publish))
     return why;
   if (auto why = read_rights(*value, "subscribe", to.subscribe))
     return why;
-  if (auto admin = find(*value, "admin")) {
-    if (!admin->is_boolean())
-      return unauthorized("its tidings.admin is neither true nor false");
-    to.admin = admin->get<bool>();
+  if (auto why = read_switch(*value, "admin", to.admin))
+    return why;
+  return read_switch(*value, "metrics", to.metrics);
+}
+
+/// What a path leads to: names with dots between them. A name may hold dots itself, as that of a
+/// URL does. nullptr: nothing.
+const json* follow(const json& x, std::string_view path) {
+  if (!x.is_object())
+    return nullptr;
+  if (auto whole = x.find(std::string{path}); whole != x.end())
+    return &*whole;
+  for (auto dot = path.find('.'); dot != path.npos; dot = path.find('.', dot + 1))
+    if (auto outer = x.find(std::string{path.substr(0, dot)}); outer != x.end())
+      if (auto* found = follow(*outer, path.substr(dot + 1)))
+        return found;
+  return nullptr;
+}
+
+/// The texts of a list, or the words of a text. Anything else names no role.
+std::vector<std::string> read_roles(const json* from) {
+  std::vector<std::string> roles;
+  if (from != nullptr && from->is_array())
+    for (auto& item : *from)
+      if (item.is_string())
+        roles.push_back(item.get<std::string>());
+  if (from != nullptr && from->is_string()) {
+    std::istringstream words{from->get<std::string>()};
+    for (std::string word; words >> word;)
+      roles.push_back(word);
   }
-  return std::nullopt;
+  return roles;
 }
 
 } // namespace
@@ -200,7 +238,8 @@ result<json_web_token> json_web_token::parse(std::string_view text) {
   return x;
 }
 
-result<token_claims> token_claims::parse(std::string_view text) {
+result<token_claims> token_claims::parse(std::string_view text, std::string_view rights_claim,
+                                         std::string_view shown_claim) {
   auto json = parse_strict_object(text, errc::unauthorized, "its body");
   if (!json)
     return json.error();
@@ -229,6 +268,11 @@ result<token_claims> token_claims::parse(std::string_view text) {
   if (!expires)
     return unauthorized("it has no exp");
   x.expires_at_ms = *expires;
+  if (!rights_claim.empty() && find(*json, "tidings") == nullptr)
+    x.roles = read_roles(follow(*json, rights_claim));
+  if (auto* shown = shown_claim.empty() ? nullptr : follow(*json, shown_claim))
+    if (auto text = shown->dump(); text.size() <= shown_bytes_max)
+      x.shown = std::move(text);
   return x;
 }
 

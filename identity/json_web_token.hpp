@@ -46,10 +46,16 @@ struct token_claims {
   topic_rights publish;
   topic_rights subscribe;
   bool admin = false;
+  bool metrics = false;
+  std::vector<std::string> roles; ///< none if `tidings` says what is permitted
+  std::string shown;              ///< a claim for others to see, as JSON; empty: none
 
   /// Reads one JSON object without repeated members; `exp` must be there, every known claim must
   /// have its type, a user must be valid. Fails like json_web_token::parse.
-  static result<token_claims> parse(std::string_view json);
+  /// @param rights_claim that names the roles; empty: none does
+  /// @param shown_claim that others may see; empty: none. One that is long is left out
+  static result<token_claims> parse(std::string_view json, std::string_view rights_claim = {},
+                                    std::string_view shown_claim = {});
 };
 
 } // namespace tidings

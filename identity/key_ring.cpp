@@ -5,7 +5,8 @@
 
 namespace tidings {
 
-key_ring::key_ring(std::vector<verification_key> keys) : keys_(std::move(keys)) {
+key_ring::key_ring(std::vector<verification_key> keys)
+  : keys_(std::move(keys)), from_files_(keys_.size()) {
   for (size_t i = 0; i < keys_.size(); ++i)
     by_id_[keys_[i].id()].push_back(i);
 }
@@ -13,7 +14,12 @@ key_ring::key_ring(std::vector<verification_key> keys) : keys_(std::move(keys)) 
 result<key_ring> key_ring::load(const std::vector<auth_key>& keys) {
   std::vector<verification_key> all;
   std::string problems;
+  auto may_change = false;
   for (auto& x : keys) {
+    if (!x.url.empty()) {
+      may_change = true;
+      continue;
+    }
     auto complain = [&](const failure& why) {
       problems += (problems.empty() ? "" : "\n") + ("[[auth.key]] \"" + for_log(x.id) + "\": ")
                   + (x.file.empty() ? "its secret" : for_log(x.file)) + ' ' + why.detail;
@@ -23,7 +29,7 @@ result<key_ring> key_ring::load(const std::vector<auth_key>& keys) {
       complain(content.error());
       continue;
     }
-    auto parsed = verification_key::parse(*content, x.algorithm, x.id, x.issuer);
+    auto parsed = verification_key::parse(*content, x.algorithm.value(), x.id, x.issuer);
     if (!parsed) {
       complain(parsed.error());
       continue;
@@ -32,7 +38,20 @@ result<key_ring> key_ring::load(const std::vector<auth_key>& keys) {
   }
   if (!problems.empty())
     return failure{errc::invalid_configuration, std::move(problems)};
-  return key_ring{std::move(all)};
+  key_ring ring{std::move(all)};
+  ring.may_change_ = may_change;
+  return ring;
+}
+
+key_ring key_ring::with(const published_keys& x) const {
+  std::vector<verification_key> all{keys_.begin(),
+                                    keys_.begin() + static_cast<std::ptrdiff_t>(from_files_)};
+  for (auto& [id, keys] : x)
+    all.insert(all.end(), keys.begin(), keys.end());
+  key_ring ring{std::move(all)};
+  ring.from_files_ = from_files_;
+  ring.may_change_ = may_change_;
+  return ring;
 }
 
 std::vector<const verification_key*> key_ring::candidates(const json_web_token& x) const {

@@ -169,6 +169,8 @@ result<std::string> private_key::make_token(const token_claims& claims,
     rights["subscribe"] = patterns;
   if (claims.admin)
     rights["admin"] = true;
+  if (claims.metrics)
+    rights["metrics"] = true;
   if (!rights.is_null())
     body["tidings"] = rights;
   return make_token(header.dump(), body.dump());

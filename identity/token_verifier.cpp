@@ -9,10 +9,13 @@
 
 namespace tidings {
 
-namespace {} // namespace
-
-token_rules token_rules_of(const auth_config& x) {
-  return {x.audience, x.leeway, x.token_lifetime_max, x.query_token_lifetime_max};
+result<token_rules> token_rules_of(const auth_config& x) {
+  auto roles = role_book::make(x);
+  if (!roles)
+    return roles.error();
+  return token_rules{x.audience,           x.leeway,
+                     x.token_lifetime_max, x.query_token_lifetime_max,
+                     *std::move(roles),    x.presence_claim};
 }
 
 milliseconds token_life_max(const auth_config& x) noexcept {
@@ -54,15 +57,18 @@ result<verified_token> token_verifier::check(std::string_view text) const {
   if (!token)
     return token.error();
   auto candidates = keys_.candidates(*token);
+  auto refuse = keys_.may_change() && token->algorithm != token_algorithm::hs256
+                    && (candidates.empty() || !token->key_id)
+                  ? unknown_key
+                  : unauthorized;
   if (candidates.empty())
-    return unauthorized("no key is configured for its alg and kid");
+    return refuse("no key is known for its alg and kid");
   // Claims are looked at only when the signature is good.
   std::erase_if(candidates,
                 [&](auto* key) { return !key->verify(token->signed_text, token->signature); });
   if (candidates.empty())
-    return unauthorized(
-      "its signature is not one of the keys that are configured for its alg and kid");
-  auto claims = token_claims::parse(token->claims);
+    return refuse("its signature is not one of the keys that are known for its alg and kid");
+  auto claims = token_claims::parse(token->claims, rules_.roles.claim(), rules_.shown_claim);
   if (!claims)
     return claims.error();
   auto key = std::find_if(candidates.begin(), candidates.end(), [&](auto* x) {
@@ -78,12 +84,16 @@ result<verified_token> token_verifier::check(std::string_view text) const {
   x.who.user = std::move(claims->user);
   x.who.publish = std::move(claims->publish);
   x.who.subscribe = std::move(claims->subscribe);
+  x.who.shown = std::move(claims->shown);
   x.who.admin = claims->admin;
+  x.who.metrics = claims->metrics;
   x.who.token_id = std::move(claims->id);
   x.who.key_name = (*key)->id();
   x.who.expires_at_ms = claims->expires_at_ms + rules_.leeway.count();
   x.who.issued_at_ms = claims->issued_at_ms.value_or(0);
   x.who.basis = basis_of(**key);
+  if (rules_.roles.grant(claims->roles, x.who))
+    x.who.basis ^= rules_.roles.mark(); // so that the caller goes with these roles, too
   permit_own_topics(x.who);
   x.until_ms = claims->expires_at_ms;
   x.not_before_ms = claims->not_before_ms;
@@ -120,8 +130,10 @@ uint64_t token_verifier::basis_of(const verification_key& key) const {
 
 std::vector<uint64_t> token_verifier::bases() const {
   std::vector<uint64_t> all;
-  for (auto& x : keys_.keys())
+  for (auto& x : keys_.keys()) {
     all.push_back(basis_of(x));
+    all.push_back(all.back() ^ rules_.roles.mark());
+  }
   return all;
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "identity/key_ring.hpp"
+#include "identity/role_book.hpp"
 #include "identity/verified_tokens.hpp"
 #include "tidings/caller.hpp"
 #include "tidings/config.hpp"
@@ -19,10 +20,12 @@ struct token_rules {
   milliseconds leeway{10'000};
   milliseconds lifetime_max{24 * 60 * 60 * 1000};
   milliseconds query_lifetime_max{10 * 60 * 1000};
+  role_book roles;         ///< that tokens may name
+  std::string shown_claim; ///< see token_claims::parse
 };
 
-/// The rules that a configuration asks for.
-token_rules token_rules_of(const auth_config& x);
+/// The rules that a configuration asks for. Fails with errc::invalid_configuration.
+result<token_rules> token_rules_of(const auth_config& x);
 
 /// For how long from now any token can be good at most: what has been revoked is remembered so
 /// long.
@@ -40,13 +43,14 @@ public:
   /// which the token is not accepted any more, leeway included. The user may subscribe to their own
   /// topics beside what the token says.
   ///
-  /// Fails with errc::unauthorized; the detail says why and holds nothing of the token.
+  /// Fails with errc::unauthorized, or with errc::keys_unavailable if a key that is to be fetched
+  /// may be the one; the detail says why and holds nothing of the token.
   ///
   /// @param how token, cookie or query: how the token came, which bounds its lifetime
   result<caller> verify(std::string_view token, caller::way how, int64_t now_ms) const;
 
-  bool has_keys() const noexcept {
-    return !keys_.empty();
+  const key_ring& keys() const noexcept {
+    return keys_;
   }
 
   /// How many tokens are remembered right now.
@@ -54,7 +58,7 @@ public:
     return remembered_.size();
   }
 
-  /// What `caller::basis` is of those who sign in with a token: one mark for each key.
+  /// What `caller::basis` is of those who sign in with a token: marks for each key.
   std::vector<uint64_t> bases() const;
 
 private:

@@ -92,43 +92,59 @@ struct verification_key::material {
   }
 };
 
+verification_key verification_key::make(json_web_key from, const std::string& id,
+                                        const std::string& issuer) {
+  auto x = std::make_shared<material>();
+  x->mark = mark_of(to_string(from.algorithm) + ('\n' + issuer + '\n')
+                    + (from.key ? public_bytes(from.key.get()) : from.secret));
+  x->key = std::move(from.key);
+  x->secret = std::move(from.secret);
+  verification_key made;
+  made.algorithm_ = from.algorithm;
+  made.id_ = from.id.empty() ? id : from.id;
+  made.issuer_ = issuer;
+  made.material_ = std::move(x);
+  return made;
+}
+
 result<std::vector<verification_key>> verification_key::parse(std::string_view content,
                                                               token_algorithm algorithm,
                                                               const std::string& id,
                                                               const std::string& issuer) {
   std::vector<verification_key> keys;
-  auto add = [&](const std::string& name, pkey key, std::string secret) {
-    auto x = std::make_shared<material>();
-    x->mark = mark_of(to_string(algorithm) + ('\n' + issuer + '\n')
-                      + (key ? public_bytes(key.get()) : secret));
-    x->key = std::move(key);
-    x->secret = std::move(secret);
-    verification_key made;
-    made.algorithm_ = algorithm;
-    made.id_ = name.empty() ? id : name;
-    made.issuer_ = issuer;
-    made.material_ = std::move(x);
-    keys.push_back(std::move(made));
-  };
+  auto add = [&](json_web_key x) { keys.push_back(make(std::move(x), id, issuer)); };
   if (is_json_web_keys(content)) {
     auto parsed = parse_json_web_keys(content, algorithm);
     if (!parsed)
       return parsed.error();
     for (auto& x : *parsed)
-      add(x.id, std::move(x.key), std::move(x.secret));
+      add(std::move(x));
   } else if (algorithm == token_algorithm::hs256) {
     auto secret = parse_secret(content);
     if (!secret)
       return secret.error();
-    add({}, nullptr, *std::move(secret));
+    add({{}, nullptr, *std::move(secret), algorithm});
   } else {
     auto key = parse_pem(content);
     if (!key)
       return key.error();
     if (auto why = check_key(**key, algorithm))
       return *why;
-    add({}, *std::move(key), {});
+    add({{}, *std::move(key), {}, algorithm});
   }
+  return keys;
+}
+
+result<std::vector<verification_key>>
+verification_key::parse_published(std::string_view content,
+                                  std::optional<token_algorithm> algorithm, const std::string& id,
+                                  const std::string& issuer) {
+  auto parsed = parse_published_keys(content, algorithm);
+  if (!parsed)
+    return parsed.error();
+  std::vector<verification_key> keys;
+  for (auto& x : *parsed)
+    keys.push_back(make(std::move(x), id, issuer));
   return keys;
 }
 

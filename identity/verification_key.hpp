@@ -5,11 +5,14 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace tidings {
+
+struct json_web_key;
 
 /// Least length of an HS256 secret, in bytes.
 inline constexpr size_t secret_bytes_min = 32;
@@ -36,6 +39,11 @@ public:
                                                      const std::string& id,
                                                      const std::string& issuer);
 
+  /// Reads the JWKS of an identity provider, see parse_published_keys.
+  static result<std::vector<verification_key>>
+  parse_published(std::string_view content, std::optional<token_algorithm> algorithm,
+                  const std::string& id, const std::string& issuer);
+
   /// Whether the signature, as it is in a token, is one of this key for the text.
   bool verify(std::string_view text, std::string_view signature) const noexcept;
 
@@ -56,6 +64,9 @@ public:
 
 private:
   struct material;
+
+  /// @param id names it if it does not itself
+  static verification_key make(json_web_key from, const std::string& id, const std::string& issuer);
 
   token_algorithm algorithm_{};
   std::string id_;

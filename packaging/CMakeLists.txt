@@ -9,7 +9,14 @@ install(FILES completion/_tidings DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/site-
 install(FILES tidings.toml ${CMAKE_SOURCE_DIR}/LICENSE ${CMAKE_SOURCE_DIR}/README.md ${CMAKE_SOURCE_DIR}/CHANGELOG.md
   DESTINATION ${CMAKE_INSTALL_DOCDIR})
 install(DIRECTORY ${CMAKE_SOURCE_DIR}/docs ${CMAKE_SOURCE_DIR}/examples DESTINATION ${CMAKE_INSTALL_DOCDIR}
-  PATTERN __pycache__ EXCLUDE)
+  PATTERN __pycache__ EXCLUDE PATTERN node_modules EXCLUDE)
+# The npm package, which the examples use.
+file(GLOB scripts ${CMAKE_SOURCE_DIR}/web/*.js)
+install(FILES ${CMAKE_SOURCE_DIR}/package.json DESTINATION ${CMAKE_INSTALL_DOCDIR})
+install(FILES ${scripts} DESTINATION ${CMAKE_INSTALL_DOCDIR}/web)
+install(DIRECTORY ${CMAKE_SOURCE_DIR}/web/types DESTINATION ${CMAKE_INSTALL_DOCDIR}/web)
+install(FILES grafana/tidings.json DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples/grafana)
+install(FILES prometheus/tidings.rules.yml DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples/prometheus)
 
 # The pages say what the program does, so they are made when it is there.
 find_program(HELP2MAN help2man)

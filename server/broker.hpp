@@ -24,8 +24,12 @@ public:
   /// `http://127.0.0.1:7300`
   virtual std::string url() const = 0;
 
+  /// Whether no way to sign in is configured.
+  virtual bool is_open() const = 0;
+
   /// Takes over what can be changed while running. A failure changes nothing.
-  virtual status reload(config cfg) = 0;
+  /// @param cfg what was read; its failure is that of the reload
+  virtual status reload(result<config> cfg) = 0;
 
   /// Calls `on_alive` about once per interval, on any thread, as long as events are taken and
   /// delivered, until the broker stops. To be called once.

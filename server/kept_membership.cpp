@@ -1,8 +1,7 @@
 #include "server/kept_membership.hpp"
 
+#include "logging/logger.hpp"
 #include "storage/files.hpp"
-
-#include <spdlog/spdlog.h>
 
 #include <filesystem>
 
@@ -35,7 +34,7 @@ result<membership> load_membership(const config& x) {
                        "and remove "
                      + path + ", or start it alone, without [cluster]"};
   if (kept->members != configured.members)
-    spdlog::warn("cluster.members is not what counts: a command has changed the list version={}",
+    logger::warn("cluster.members is not what counts: a command has changed the list version={}",
                  kept->version);
   return std::move(*kept);
 }

@@ -1,8 +1,7 @@
 #include "server/kept_revocations.hpp"
 
+#include "logging/logger.hpp"
 #include "tidings/subscription.hpp"
-
-#include <spdlog/spdlog.h>
 
 namespace tidings {
 
@@ -54,7 +53,7 @@ status load_revocations(const event_store& from, revocations& to, int64_t past_m
     what.after = outcome->covered;
   }
   if (auto n = to.list(past_ms).size(); n != 0)
-    spdlog::info("revocations taken over count={}", n);
+    logger::info("revocations taken over count={}", n);
   return std::nullopt;
 }
 
@@ -65,7 +64,7 @@ bool apply_revocation(const record& x, revocations& to, int64_t past_ms) {
   auto entry = parse_revocation(x.content.data);
   auto why = entry ? to.add(*std::move(entry), past_ms) : status{entry.error()};
   if (why)
-    spdlog::error("a revocation of another member cannot be taken over err=\"{}\"", why->detail);
+    logger::error("a revocation of another member cannot be taken over err=\"{}\"", why->detail);
   return !why;
 }
 

@@ -1,9 +1,12 @@
 #include "client/commands/command.hpp"
 #include "cluster/tls_channel.hpp"
+#include "logging/logger.hpp"
+#include "logging/output.hpp"
+#include "server/backup_command.hpp"
 #include "server/broker.hpp"
 #include "server/cluster_command.hpp"
 #include "server/commands.hpp"
-#include "server/logging.hpp"
+#include "server/key_download.hpp"
 #include "server/service_manager.hpp"
 #include "server/start_files.hpp"
 #include "server/token_command.hpp"
@@ -13,7 +16,6 @@
 #include "tidings/units.hpp"
 
 #include <CLI/CLI.hpp>
-#include <spdlog/spdlog.h>
 
 #include <atomic>
 #include <cstdio>
@@ -22,6 +24,7 @@
 #include <signal.h>
 #include <sstream>
 #include <unistd.h>
+#include <utility>
 
 extern char** environ;
 
@@ -75,19 +78,32 @@ sigset_t block_signals() {
 
 void print_banner(const broker& x, const config& cfg) {
   auto url = x.url();
+  if (cfg.log.format == log_format::json)
+    return logger::info("listening on {} version={} data=\"{}\"", url, TIDINGS_VERSION,
+                        for_log(cfg.storage.directory));
+  auto sign_in = x.is_open() ? "" : "-H \"Authorization: Bearer $TOKEN\" ";
   std::cout << "tidings " << TIDINGS_VERSION << " listening on " << url << "\n\n"
             << "  data:       " << cfg.storage.directory << '\n'
-            << "  subscribe:  curl -N " << url << "/topics/hello\n"
-            << "  publish:    curl -d 'good news' " << url << "/topics/hello\n\n"
-            << std::flush;
+            << "  subscribe:  curl -N " << sign_in << url << "/topics/hello\n"
+            << "  publish:    curl -d 'good news' " << sign_in << url << "/topics/hello\n";
+  if (!x.is_open())
+    std::cout << "  TOKEN:      tidings token make --help\n";
+  std::cout << '\n' << std::flush;
 }
 
 /// One line per problem.
 void log_refused_reload(const failure& why) {
-  spdlog::error("reload refused, the old configuration stays");
+  logger::error("reload refused, the old configuration stays");
   std::istringstream problems{why.detail};
   for (std::string line; std::getline(problems, line);)
-    spdlog::error("reload: {}", line);
+    logger::error("reload: {}", line);
+}
+
+void complain_of_start(const failure& why, const log_config& cfg) {
+  if (cfg.format == log_format::json)
+    logger::critical("{}", why.detail);
+  else
+    complain(why);
 }
 
 /// Whether the other members of the cluster will know this one by its certificate.
@@ -113,22 +129,22 @@ int serve(const options& opts) {
     return complain(cfg.error());
   configure_logging(cfg->log);
   for (auto& text : warnings(opts.sources()))
-    spdlog::warn("{}", text);
+    logger::warn("{}", text);
   if (auto wrong = check_member(cfg->cluster))
-    spdlog::warn("{}", wrong->detail);
+    logger::warn("{}", wrong->detail);
   const service_manager manager;
   auto signals = block_signals();
   static std::atomic<bool> has_failed{false};
   auto main_thread = pthread_self();
   auto started = broker::start(*cfg, [main_thread](const failure& why) {
-    spdlog::critical("the broker cannot go on: stopping, so that nothing is acknowledged that may "
+    logger::critical("the broker cannot go on: stopping, so that nothing is acknowledged that may "
                      "be lost err={} detail=\"{}\"",
                      to_string(why.code), why.detail);
     has_failed = true;
     pthread_kill(main_thread, SIGUSR2);
   });
   if (!started) {
-    complain(started.error());
+    complain_of_start(started.error(), cfg->log);
     return exit_failure;
   }
   auto& running = **started;
@@ -143,19 +159,33 @@ int serve(const options& opts) {
     if (signal != SIGHUP)
       break;
     manager.reloading();
-    auto fresh = load_config(opts.sources());
-    auto why = fresh ? running.reload(*fresh) : status{fresh.error()};
+    auto why = running.reload(load_config(opts.sources()));
     if (why)
       log_refused_reload(*why);
     else
-      spdlog::info("configuration reloaded");
+      logger::info("configuration reloaded");
     manager.ready(why ? state + ", the last reload was refused" : state);
   }
   manager.stopping();
-  spdlog::info("stopping: no new work is taken");
+  logger::info("stopping: no new work is taken");
   running.stop();
-  spdlog::info("stopped");
+  logger::info("stopped");
   return has_failed ? exit_broken : 0;
+}
+
+/// What an identity provider answers. It may be away for now, which no start fails for.
+void tell_keys(const auth_key& from, const result<key_download>& got) {
+  auto what = "[[auth.key]] " + in_quotes(from.id) + ": ";
+  if (!got) {
+    std::cerr << "tidings: warning: " << what << got.error().detail << '\n';
+    return;
+  }
+  std::cout << what << for_log(from.url) << " has";
+  auto between = " ";
+  for (auto& key : got->keys)
+    std::cout << std::exchange(between, ", ") << for_log(key.id()) << " ("
+              << to_string(key.algorithm()) << ')';
+  std::cout << '\n';
 }
 
 /// Everything that can be known without starting.
@@ -169,10 +199,11 @@ int check_config(const options& opts) {
   if (!files)
     return complain(files.error());
   if (files->tls)
-    if (auto text = http::warn_of_end(*files->tls, system_clock_source().wall_ms() / 1000))
-      std::cerr << "tidings: warning: " << *text << '\n';
+    for (auto& text : files->tls->warnings(system_clock_source().wall_ms() / 1000))
+      std::cerr << "tidings: warning: " << text << '\n';
   if (auto wrong = check_member(cfg->cluster))
     return complain(*wrong);
+  download_all_keys(cfg->auth, tell_keys);
   std::cout << "the configuration is valid\n";
   return 0;
 }
@@ -184,7 +215,7 @@ result<std::string> url_of(const options& opts) {
   auto cfg = load_config(opts.sources());
   if (!cfg)
     return cfg.error();
-  return (cfg->tls.certificate.empty() ? "http://" : "https://") + cfg->server.listen;
+  return (cfg->tls.enabled() ? "https://" : "http://") + cfg->server.listen;
 }
 
 /// Runs a command that asks a broker: `run(url, timeout)`.
@@ -235,6 +266,7 @@ int main(int argc, char** argv) {
   token_command tokens{*token};
   with_config(tokens.check_command());
   auto terminal = client::make_commands(app);
+  terminal.push_back(make_backup_command(app));
   auto* version_command = app.add_subcommand("version", "Print the version");
   try {
     app.parse(argc, argv);

@@ -1,13 +1,15 @@
 #include "server/service_manager.hpp"
 
-#include <spdlog/spdlog.h>
+#include "logging/logger.hpp"
 
+#include <algorithm>
 #include <cerrno>
 #include <charconv>
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
 #include <cstring>
+#include <fcntl.h>
 #include <string_view>
 #include <sys/socket.h>
 #include <sys/un.h>
@@ -35,6 +37,23 @@ service_manager::service_manager() : address_(variable("NOTIFY_SOCKET")) {
   auto who = variable("WATCHDOG_PID"); // a parent's, if it is another one
   if (who.empty() || number(who) == getpid())
     patience_ = std::chrono::microseconds{number(variable("WATCHDOG_USEC"))};
+}
+
+std::vector<handed_socket> service_manager::sockets() {
+  constexpr int first = 3; // behind those that every process has
+  constexpr int most = 64;
+  std::vector<handed_socket> all;
+  auto count = number(variable("LISTEN_FDS"));
+  if (number(variable("LISTEN_PID")) != getpid() || count <= 0 || count > most)
+    return all;
+  auto names = variable("LISTEN_FDNAMES");
+  for (int i = 0; i < count; ++i) {
+    auto end = std::min(names.find(':'), names.size());
+    all.push_back({first + i, std::string{names.substr(0, end)}});
+    names.remove_prefix(std::min(end + 1, names.size()));
+    fcntl(first + i, F_SETFD, FD_CLOEXEC);
+  }
+  return all;
 }
 
 void service_manager::ready(const std::string& state) const {
@@ -77,7 +96,7 @@ void service_manager::tell(const std::string& text) const {
     errno = ENAMETOOLONG;
   }
   if (sent < 0)
-    spdlog::warn("the service manager cannot be told: {}", std::strerror(errno));
+    logger::warn("the service manager cannot be told: {}", std::strerror(errno));
 }
 
 } // namespace tidings

@@ -1,7 +1,10 @@
 #pragma once
 
+#include "tidings/listen_address.hpp"
+
 #include <chrono>
 #include <string>
+#include <vector>
 
 namespace tidings {
 
@@ -26,6 +29,9 @@ public:
   std::chrono::microseconds patience() const noexcept {
     return patience_;
   }
+
+  /// The sockets that it has opened for the process: see sd_listen_fds(3). To be asked once.
+  static std::vector<handed_socket> sockets();
 
 private:
   void tell(const std::string& text) const;

@@ -66,8 +66,8 @@ result<start_files> read_start_files(const config& x, std::shared_ptr<const revo
   };
   take(files.gate, authenticator::make(x.auth, std::move(revoked)));
   take(files.schemas, schema_set::load(x.schema));
-  if (!x.tls.certificate.empty())
-    take(files.tls, http::make_tls_context(x.tls));
+  if (x.tls.enabled())
+    take(files.tls, http::tls_context::make(x.tls));
   if (x.cluster.enabled()) {
     take(files.cluster_secret, read_cluster_secret(x.cluster));
     std::shared_ptr<const cluster::tls_identity> member;

@@ -15,7 +15,7 @@ namespace tidings {
 struct start_files {
   std::shared_ptr<const authenticator> gate;
   std::shared_ptr<const schema_set> schemas;
-  std::shared_ptr<boost::asio::ssl::context> tls; ///< nullptr: plain HTTP
+  std::shared_ptr<http::tls_context> tls; ///< nullptr: plain HTTP
   std::string cluster_secret;
 };
 

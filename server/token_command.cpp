@@ -4,6 +4,7 @@
 #include "identity/key_ring.hpp"
 #include "identity/private_key.hpp"
 #include "identity/token_verifier.hpp"
+#include "server/key_download.hpp"
 #include "tidings/clock.hpp"
 #include "tidings/mailbox.hpp"
 #include "tidings/text.hpp"
@@ -79,6 +80,7 @@ token_command::token_command(CLI::App& under)
     ->delimiter(',')
     ->allow_extra_args(false);
   make_->add_flag("--admin", admin_, "may operate the broker");
+  make_->add_flag("--metrics", metrics_, "may read /metrics");
   make_->add_option("--ttl", ttl_, "how long it is good, such as 10m; default: 1h");
   check_->add_option("token", token_, "the token; - or nothing: from the standard input");
 }
@@ -123,6 +125,7 @@ int token_command::make() const {
   claims.publish = *std::move(publish);
   claims.subscribe = *std::move(subscribe);
   claims.admin = admin_;
+  claims.metrics = metrics_;
   auto token = key->make_token(claims, key_id_);
   if (!token)
     return complain(token.error().detail, exit_refused);
@@ -139,7 +142,14 @@ int token_command::check(const config_sources& from) const {
   auto keys = key_ring::load(cfg->auth.keys);
   if (!keys)
     return complain(keys.error().detail);
-  token_verifier verifier{*std::move(keys), token_rules_of(cfg->auth)};
+  auto rules = token_rules_of(cfg->auth);
+  if (!rules)
+    return complain(rules.error().detail);
+  auto published = download_all_keys(cfg->auth, [](auto&, auto& got) {
+    if (!got)
+      complain(got.error().detail);
+  });
+  token_verifier verifier{keys->with(published), *std::move(rules)};
   auto token = token_ == "-" ? read_line() : std::string{trim(token_)};
   auto now_ms = system_clock_source().wall_ms();
   auto who = verifier.verify(token, caller::way::token, now_ms);
@@ -149,6 +159,7 @@ int token_command::check(const config_sources& from) const {
   show_list("publish:", who->publish);
   show_list("subscribe:", who->subscribe, who->user.empty() ? "" : "what is sent to the user");
   show("admin:", who->admin ? "yes" : "no");
+  show("metrics:", who->admin || who->metrics ? "yes" : "no");
   show("until:", format_rfc3339(who->expires_at_ms) + ", leeway included");
   show("issued:", who->issued_at_ms == 0 ? "unknown" : format_rfc3339(who->issued_at_ms));
   show("token id:", who->token_id.empty() ? "none" : who->token_id);
@@ -170,7 +181,8 @@ int token_command::hash() const {
             << "\"\n"
                "publish = []             # for instance [\"order:*\"]\n"
                "subscribe = []\n"
-               "admin = false\n";
+               "admin = false\n"
+               "metrics = false          # true: it may read /metrics\n";
   return 0;
 }
 

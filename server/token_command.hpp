@@ -42,6 +42,7 @@ private:
   std::vector<std::string> publish_;
   std::vector<std::string> subscribe_;
   bool admin_ = false;
+  bool metrics_ = false;
   std::string ttl_ = "1h";
   std::string token_ = "-";
 };

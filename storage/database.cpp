@@ -1,10 +1,11 @@
 #include "storage/database.hpp"
 
-#include "storage/due_collector.hpp"
+#include "logging/logger.hpp"
 #include "storage/keys.hpp"
 #include "storage/meta_names.hpp"
 #include "storage/rocksdb_failure.hpp"
-#include "storage/space_guard.hpp"
+#include "storage/upkeep/due_collector.hpp"
+#include "storage/upkeep/space_guard.hpp"
 #include "tidings/descriptors.hpp"
 #include "tidings/units.hpp"
 
@@ -16,7 +17,6 @@
 #include <rocksdb/slice_transform.h>
 #include <rocksdb/table.h>
 #include <rocksdb/utilities/stackable_db.h>
-#include <spdlog/spdlog.h>
 
 #include <algorithm>
 #include <array>
@@ -52,7 +52,7 @@ public:
       return;
     std::array<char, 512> text{};
     std::vsnprintf(text.data(), text.size(), format, arguments);
-    spdlog::log(matters ? spdlog::level::warn : spdlog::level::debug, "rocksdb: {}", text.data());
+    logger::log(matters ? logger::level::warn : logger::level::debug, "rocksdb: {}", text.data());
   }
 };
 
@@ -130,7 +130,7 @@ rocksdb::Status renew_origins(rocksdb::DB& db, const rocksdb::ColumnFamilyOption
   if (end.ok() || !is_damage(end)
       || !db.Get({}, meta, std::string{meta::slot} + "1", &other_node).IsNotFound())
     return {}; // or who needs it says so
-  spdlog::error("the disk has damaged the store: {}; the origin index is made anew",
+  logger::error("the disk has damaged the store: {}; the origin index is made anew",
                 end.ToString());
   auto name = origins->GetName();
   if (auto x = db.DropColumnFamily(origins); !x.ok())
@@ -173,7 +173,8 @@ rocksdb::DBOptions database_options(const storage_config& settings, bool create)
   x.info_log = std::make_shared<forwarding_log>();
   x.stats_dump_period_sec = 0;
   x.stats_persist_period_sec = 0;
-  x.db_host_id.clear(); // table files are copied around: no machine's name in them
+  x.max_manifest_file_size = 1; // what has been erased does not stay in the list of tables
+  x.db_host_id.clear();         // table files are copied around: no machine's name in them
   return x;
 }
 
@@ -199,6 +200,13 @@ rocksdb::ColumnFamilyOptions family_options(const storage_config& settings,
   return x;
 }
 
+/// The part of the cache that has a lock of its own must take the filter or the index of a large
+/// file: what is larger is read from the disk again for each entry that somebody asks for.
+std::shared_ptr<rocksdb::Cache> make_cache(size_t bytes) {
+  constexpr int parts_log2 = 2;
+  return rocksdb::NewLRUCache(bytes, parts_log2);
+}
+
 rocksdb::ColumnFamilyOptions with_bloom_filter(rocksdb::ColumnFamilyOptions x,
                                                const std::shared_ptr<rocksdb::Cache>& cache) {
   rocksdb::BlockBasedTableOptions table;
@@ -207,6 +215,9 @@ rocksdb::ColumnFamilyOptions with_bloom_filter(rocksdb::ColumnFamilyOptions x,
   table.cache_index_and_filter_blocks = true;
   table.pin_l0_filter_and_index_blocks_in_cache = true;
   table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(10));
+  // Of millions of keys only the parts that are asked for have to be in memory.
+  table.index_type = rocksdb::BlockBasedTableOptions::kTwoLevelIndexSearch;
+  table.partition_filters = true;
   x.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
   return x;
 }
@@ -236,7 +247,7 @@ result<std::unique_ptr<database>> database::open(const storage_config& settings,
   std::unique_ptr<database> self{new database};
   if (auto failed = self->damage_->load(settings.directory))
     return *failed;
-  auto cache = rocksdb::NewLRUCache(settings.cache_bytes);
+  auto cache = make_cache(settings.cache_bytes);
   auto plain = family_options(settings, cache);
   auto small = plain;
   small.write_buffer_size = 4 * mebibyte;
@@ -309,6 +320,7 @@ status database::write(rocksdb::WriteBatch& batch, bool sync) {
   rocksdb::WriteOptions options;
   options.sync = sync;
   batch.PutLogData(make_mark(synced_));
+  written_bytes_ += batch.GetDataSize();
   auto before = db_->GetLatestSequenceNumber();
   if (auto x = db_->Write(options, &batch); !x.ok())
     return latch(to_failure("a write failed", x).detail);

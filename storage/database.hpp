@@ -1,7 +1,8 @@
 #pragma once
 
-#include "storage/disk_damage.hpp"
-#include "storage/expiry_filter.hpp"
+#include "storage/erasure/erasure_book.hpp"
+#include "storage/upkeep/disk_damage.hpp"
+#include "storage/upkeep/expiry_filter.hpp"
 #include "tidings/config.hpp"
 #include "tidings/position.hpp"
 #include "tidings/result.hpp"
@@ -79,6 +80,11 @@ public:
   /// Thread-safe; one write at a time.
   status write(rocksdb::WriteBatch& batch, bool sync);
 
+  /// How many bytes that has been.
+  uint64_t written_bytes() const noexcept {
+    return written_bytes_;
+  }
+
   /// Makes all writes so far durable.
   status sync();
 
@@ -90,6 +96,10 @@ public:
 
   disk_damage& damage() const noexcept {
     return *damage_;
+  }
+
+  erasure_book& erased() const noexcept {
+    return *erased_;
   }
 
   result<std::optional<std::string>> get(family from, std::string_view key) const;
@@ -119,11 +129,13 @@ private:
 
   std::shared_ptr<expiry_context> expiry_;
   std::shared_ptr<disk_damage> damage_ = std::make_shared<disk_damage>();
+  std::unique_ptr<erasure_book> erased_ = std::make_unique<erasure_book>();
   std::unique_ptr<rocksdb::DB> db_;
   std::vector<rocksdb::ColumnFamilyHandle*> families_; // [0] is RocksDB's default, unused
   mutable std::mutex mutex_;
   std::atomic<bool> has_failed_{false};
   std::string why_;
+  std::atomic<uint64_t> written_bytes_{0};
   uint64_t synced_ = 0; ///< the database's number of the last write that is known to be on disk
 };
 

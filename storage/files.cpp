@@ -12,32 +12,17 @@ namespace {
 
 constexpr size_t small_file_bytes_max = 64 * 1024;
 
-class descriptor {
-public:
-  descriptor(const std::string& path, int flags)
-    : fd_(::open(path.c_str(), flags | O_CLOEXEC, 0640)) {
-    // nop
-  }
+} // namespace
 
-  descriptor(const descriptor&) = delete;
-  descriptor& operator=(const descriptor&) = delete;
+descriptor::descriptor(const std::string& path, int flags)
+  : fd_(::open(path.c_str(), flags | O_CLOEXEC, 0640)) {
+  // nop
+}
 
-  ~descriptor() {
-    if (fd_ >= 0)
-      ::close(fd_);
-  }
-
-  explicit operator bool() const noexcept {
-    return fd_ >= 0;
-  }
-
-  int get() const noexcept {
-    return fd_;
-  }
-
-private:
-  int fd_;
-};
+descriptor::~descriptor() {
+  if (fd_ >= 0)
+    ::close(fd_);
+}
 
 bool write_all(int fd, std::string_view bytes) {
   while (!bytes.empty()) {
@@ -51,7 +36,36 @@ bool write_all(int fd, std::string_view bytes) {
   return true;
 }
 
+namespace {
+
+/// @returns what there is of so many bytes
+result<std::string> read_at(const descriptor& file, const std::string& path, uint64_t offset,
+                            size_t bytes_max) {
+  std::string piece(bytes_max, '\0');
+  size_t size = 0;
+  while (size < piece.size()) {
+    auto n = ::pread(file.get(), piece.data() + size, piece.size() - size,
+                     static_cast<off_t>(offset + size));
+    if (n < 0 && errno == EINTR)
+      continue;
+    if (n < 0)
+      return file_failure("cannot read", path, errno);
+    if (n == 0)
+      break;
+    size += static_cast<size_t>(n);
+  }
+  piece.resize(size);
+  return piece;
+}
+
 } // namespace
+
+result<std::string> read_piece(const std::string& path, uint64_t offset, size_t bytes_max) {
+  descriptor file{path, O_RDONLY};
+  if (!file)
+    return file_failure("cannot open", path, errno);
+  return read_at(file, path, offset, bytes_max);
+}
 
 failure file_failure(std::string_view what, const std::string& path, int error) {
   std::string detail{what};
@@ -70,22 +84,12 @@ result<std::optional<std::string>> read_small_file(const std::string& path) {
       return std::optional<std::string>{};
     return file_failure("cannot open", path, errno);
   }
-  std::string content(small_file_bytes_max + 1, '\0');
-  size_t size = 0;
-  while (size < content.size()) {
-    auto n = ::read(file.get(), content.data() + size, content.size() - size);
-    if (n < 0 && errno == EINTR)
-      continue;
-    if (n < 0)
-      return file_failure("cannot read", path, errno);
-    if (n == 0)
-      break;
-    size += static_cast<size_t>(n);
-  }
-  if (size > small_file_bytes_max)
+  auto content = read_at(file, path, 0, small_file_bytes_max + 1);
+  if (!content)
+    return content.error();
+  if (content->size() > small_file_bytes_max)
     return failure{errc::storage_corrupt, path + " is too long to be one of our files"};
-  content.resize(size);
-  return std::optional<std::string>{std::move(content)};
+  return std::optional<std::string>{*std::move(content)};
 }
 
 status replace_file(const std::string& path, std::string_view content) {

@@ -2,11 +2,40 @@
 
 #include "tidings/result.hpp"
 
+#include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
 
 namespace tidings::storage {
+
+/// An open file, closed with this object.
+class descriptor {
+public:
+  descriptor(const std::string& path, int flags);
+  descriptor(const descriptor&) = delete;
+  descriptor& operator=(const descriptor&) = delete;
+  ~descriptor();
+
+  /// Whether it could be opened; else errno says why not.
+  explicit operator bool() const noexcept {
+    return fd_ >= 0;
+  }
+
+  int get() const noexcept {
+    return fd_;
+  }
+
+private:
+  int fd_;
+};
+
+/// False: errno says why not.
+bool write_all(int fd, std::string_view bytes);
+
+/// What stands in a file from an offset on, up to so many bytes.
+result<std::string> read_piece(const std::string& path, uint64_t offset, size_t bytes_max);
 
 // Small files beside the database that must survive a power cut at any moment.
 

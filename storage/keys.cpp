@@ -2,6 +2,8 @@
 
 #include "tidings/bytes.hpp"
 
+#include <algorithm>
+
 namespace tidings::storage {
 
 namespace {
@@ -199,6 +201,23 @@ std::optional<mailbox_entry> parse_mailbox_entry(lsn item, std::string_view valu
   x.shared = flags != 0;
   x.type = type;
   return x;
+}
+
+std::string encode_named(std::string_view prefix, const event_id& x) {
+  std::string key{prefix};
+  append_u64(key, x.node);
+  append_u64(key, x.at.incarnation);
+  append_u64(key, x.at.sequence);
+  return key;
+}
+
+std::optional<event_id> parse_named(std::string_view prefix, std::string_view key) noexcept {
+  byte_reader in{key.substr(std::min(prefix.size(), key.size()))};
+  event_id x;
+  x.node = in.u64();
+  x.at.incarnation = in.u64();
+  x.at.sequence = in.u64();
+  return key.starts_with(prefix) && in.done() ? std::optional{x} : std::nullopt;
 }
 
 std::string encode_number(uint64_t x) {

@@ -115,6 +115,11 @@ std::optional<mailbox_entry> parse_mailbox_entry(lsn item, std::string_view valu
 
 // -- meta
 
+/// The name of a record behind a prefix.
+std::string encode_named(std::string_view prefix, const event_id& x);
+
+std::optional<event_id> parse_named(std::string_view prefix, std::string_view key) noexcept;
+
 std::string encode_number(uint64_t x);
 
 std::optional<uint64_t> parse_number(std::string_view value) noexcept;

@@ -26,4 +26,7 @@ inline constexpr std::string_view early = "early-";
 /// others have given back what goes before it.
 inline constexpr std::string_view set_aside = "set-aside-";
 
+/// With the name of an erasure behind it: no file here holds any more what that is about. Empty.
+inline constexpr std::string_view clean = "clean-";
+
 } // namespace tidings::storage::meta

@@ -1,15 +1,18 @@
 #include "storage/rocksdb_event_store.hpp"
 
-#include "storage/evidence.hpp"
+#include "logging/logger.hpp"
+#include "storage/backup/checkpoint.hpp"
+#include "storage/erasure/erasure_sweep.hpp"
+#include "storage/erasure/known_erasures.hpp"
+#include "storage/indexes/topic_listing.hpp"
 #include "storage/keys.hpp"
-#include "storage/maintenance.hpp"
-#include "storage/retention_sweep.hpp"
-#include "storage/store_opening.hpp"
-#include "storage/store_reader.hpp"
-#include "storage/topic_listing.hpp"
-#include "storage/witness.hpp"
-
-#include <spdlog/spdlog.h>
+#include "storage/log/entry_presenter.hpp"
+#include "storage/log/store_reader.hpp"
+#include "storage/start/store_opening.hpp"
+#include "storage/start/witness.hpp"
+#include "storage/upkeep/disk_usage.hpp"
+#include "storage/upkeep/maintenance.hpp"
+#include "storage/upkeep/retention_sweep.hpp"
 
 #include <algorithm>
 #include <string>
@@ -18,29 +21,42 @@
 namespace tidings::storage {
 
 struct rocksdb_event_store::impl {
-  std::string directory;
   bool is_member;
   opened_store store;
   witness mark;
   log_writer writer;
   retention_sweep sweep;
+  erasure_sweep eraser;
+  int64_t erase_within_ms;
   mailbox_index mailboxes;
   store_reader reader;
   guarded_clock::doubts clock_doubt = guarded_clock::doubts::none;
   maintenance background;
+  disk_usage usage;
+  checkpoint held;
 
   impl(const storage_config& settings, opened_store&& x)
-    : directory(settings.directory),
-      is_member(settings.is_member),
+    : is_member(settings.is_member),
       store(std::move(x)),
       mark(settings.directory, store.incarnation, *store.clock),
       writer(*store.db, *store.heads, *store.index, *store.clock,
              {store.incarnation, settings.idempotency_window.count()}, store.end),
       sweep(*store.db, writer),
+      eraser(*store.db, *store.index, writer),
+      erase_within_ms(settings.erase_within.count()),
       mailboxes(*store.db, store.expiry->keep_read_ms),
       reader(*store.db, *store.heads, store.expiry->floor, mailboxes),
       background(*store.db, *store.expiry, *store.index, [this] { return writer.last(); },
-                 {.compaction_interval = settings.compaction_interval}) {
+                 {.compaction_interval = settings.compaction_interval,
+                  .erase_within = settings.erase_within,
+                  .has_room =
+                    [this, step = 25 * settings.write_buffer_bytes] {
+                      auto space = store.space->measure();
+                      return !store.space->check(false) && space
+                             && space->free >= std::min(2 * step, usage.bytes());
+                    }}),
+      usage(settings.directory, [this] { return store.db->raw().GetLatestSequenceNumber(); }),
+      held(*store.db, settings.directory) {
     // nop
   }
 
@@ -50,15 +66,26 @@ struct rocksdb_event_store::impl {
     if (std::exchange(clock_doubt, doubt) == doubt)
       return;
     if (doubt == guarded_clock::doubts::ahead)
-      spdlog::warn(
+      logger::warn(
         "the clock of this machine is ahead of what it should be after the last stop, or "
         "has jumped: nothing is deleted for its age until it has kept pace for 24 hours");
     else if (doubt == guarded_clock::doubts::behind)
-      spdlog::warn(
+      logger::warn(
         "the clock of this machine is behind the one that this store has seen: events keep "
         "later times, and what was hidden for its age may be shown again");
     else
-      spdlog::info("the clock of this machine is as it should be");
+      logger::info("the clock of this machine is as it should be");
+  }
+
+  result<bool> erase() {
+    return eraser.go_on(mark.position());
+  }
+
+  status finish_erasing() {
+    auto more = erase();
+    while (more && *more)
+      more = erase();
+    return more ? status{} : status{more.error()};
   }
 
   ~impl() {
@@ -89,6 +116,8 @@ rocksdb_event_store::open(const storage_config& settings, const mailbox_config& 
       return *failed;
   if (auto failed = x->mark.move_to(x->writer.end()))
     return *failed;
+  if (auto failed = load_erasures(*x->store.db, *x->store.heads, x->store.clock->delete_now_ms()))
+    return *failed;
   x->watch_clock();
   (void)x->store.space->check(false); // says so in the log if the disk is full
   x->background.start([self = x.get()] {
@@ -108,13 +137,19 @@ guarded_clock& rocksdb_event_store::clock() noexcept {
   return *impl_->store.clock;
 }
 
+backup_source& rocksdb_event_store::backups() noexcept {
+  return impl_->held;
+}
+
 status rocksdb_event_store::maintain(bool everything) {
   auto& background = impl_->background;
   if (auto failed = background.look_for_damage())
     return failed;
   if (auto failed = background.raise_floor())
     return failed;
-  return everything ? background.compact_everything() : background.compact();
+  if (auto failed = everything ? background.compact_everything() : background.compact())
+    return failed;
+  return background.clean_files();
 }
 
 const node_id& rocksdb_event_store::node() const {
@@ -144,6 +179,8 @@ result<std::vector<record>> rocksdb_event_store::reoriginate(uint64_t node, orig
     return *failed;
   if (auto full = check_space(false))
     return *full;
+  if (auto failed = impl_->finish_erasing()) // or it would be published again
+    return *failed;
   return impl_->writer.reoriginate(node, after, up_to);
 }
 
@@ -198,6 +235,12 @@ result<bool> rocksdb_event_store::trim(const retention_rule& bound_of, uint64_t 
   return impl_->sweep.go_on(bound_of, mark);
 }
 
+result<bool> rocksdb_event_store::sweep_erased() {
+  if (auto failed = impl_->store.db->failed())
+    return *failed;
+  return impl_->erase();
+}
+
 status rocksdb_event_store::sync() {
   if (auto failed = impl_->store.db->sync())
     return failed;
@@ -210,24 +253,8 @@ status rocksdb_event_store::sync() {
   return failed;
 }
 
-result<std::optional<key_entry>> rocksdb_event_store::find_key(std::string_view key,
-                                                               int64_t now_ms) {
-  auto value = impl_->store.db->find(family::key, key);
-  if (!value)
-    return value.error();
-  if (!*value)
-    return std::optional<key_entry>{};
-  auto x = parse_idempotency(**value);
-  if (!x)
-    return failure{errc::storage_corrupt, "an entry of the key index cannot be read"};
-  if (x->expires_at_ms <= now_ms)
-    return std::optional<key_entry>{};
-  auto node = impl_->store.heads->node_of(x->slot);
-  return std::optional<key_entry>{{x->position, node, x->origin, x->time_ms, x->fingerprint}};
-}
-
 status rocksdb_event_store::check_space(bool for_upkeep) {
-  return impl_->store.space->check(for_upkeep);
+  return impl_->store.space->check(for_upkeep, impl_->store.db->written_bytes());
 }
 
 // -- any thread
@@ -260,6 +287,34 @@ std::optional<lsn> rocksdb_event_store::find(const event_id& x) const {
   return found ? *found : std::nullopt;
 }
 
+result<std::optional<key_entry>> rocksdb_event_store::find_key(std::string_view key,
+                                                               int64_t now_ms) const {
+  auto value = impl_->store.db->find(family::key, key);
+  if (!value)
+    return value.error();
+  if (!*value)
+    return std::optional<key_entry>{};
+  auto x = parse_idempotency(**value);
+  if (!x)
+    return failure{errc::storage_corrupt, "an entry of the key index cannot be read"};
+  if (x->expires_at_ms <= now_ms)
+    return std::optional<key_entry>{};
+  auto node = impl_->store.heads->node_of(x->slot);
+  return std::optional<key_entry>{{x->position, node, x->origin, x->time_ms, x->fingerprint}};
+}
+
+bool rocksdb_event_store::is_free(std::string_view first, std::string_view last) const {
+  auto& db = *impl_->store.db;
+  std::string behind{last};
+  behind += '\0';
+  rocksdb::Slice end{behind};
+  rocksdb::ReadOptions options;
+  options.iterate_upper_bound = &end;
+  std::unique_ptr<rocksdb::Iterator> at{db.raw().NewIterator(options, db.at(family::key))};
+  at->Seek(slice(first));
+  return !at->Valid() && at->status().ok();
+}
+
 std::vector<log_head> rocksdb_event_store::heads() const {
   return impl_->store.heads->all();
 }
@@ -290,9 +345,60 @@ result<std::vector<mailbox_entry>> rocksdb_event_store::mailbox(std::string_view
   return impl_->mailboxes.list(user, limit, now_ms, last());
 }
 
+result<mailbox_marks> rocksdb_event_store::marks(std::string_view user, lsn item,
+                                                 size_t limit) const {
+  return impl_->mailboxes.marks(user, item, limit);
+}
+
 status rocksdb_event_store::read_records(std::span<const lsn> positions, int64_t now_ms,
                                          record_visitor& to) const {
   return impl_->reader.read_records(positions, now_ms, to, last());
+}
+
+result<erasure> rocksdb_event_store::make_erasure(erasure_kind what,
+                                                  const std::vector<std::string>& topics,
+                                                  lsn event) const {
+  auto& db = *impl_->store.db;
+  auto& clock = *impl_->store.clock;
+  db.erased().forget(clock.delete_now_ms());
+  if (db.erased().is_full())
+    return failure{errc::overloaded, "more than " + std::to_string(erasure_book::entries_max)
+                                       + " erasures cannot be kept"};
+  erasure x;
+  x.what = what;
+  x.before = cursor_at(last());
+  x.at_ms = clock.read_now_ms();
+  x.due_ms = x.at_ms + impl_->erase_within_ms;
+  for (auto& topic : topics)
+    x.names.push_back(hash_of_topic(topic));
+  if (event == lsn{})
+    return x;
+  x.event = id_at(event);
+  auto value = db.find(family::log, log_key{event}.view());
+  if (!value)
+    return value.error();
+  decoded_entry entry;
+  if (!*value || !decode_entry(**value, entry))
+    return unreadable_entry(event);
+  if (entry.has_key) // the same publish may have been taken by another member, too
+    x.names.push_back(hash_of_key(entry.key));
+  if (x.event) // and what this broker has exported may come back
+    x.names.push_back(hash_of_key(key_of_imported(*x.event)));
+  return x;
+}
+
+std::vector<erasure_progress> rocksdb_event_store::erasures() const {
+  return impl_->store.db->erased().list();
+}
+
+std::vector<event_id> rocksdb_event_store::erased() const {
+  return impl_->store.db->erased().unconfirmed(node().short_form());
+}
+
+uint32_t rocksdb_event_store::erased_topics(const event& x, std::string_view key,
+                                            int64_t time_ms) const {
+  std::vector<std::string_view> topics{x.topics.begin(), x.topics.end()};
+  return impl_->store.db->erased().judge({topics, key, {}, time_ms}).taken;
 }
 
 store_statistics rocksdb_event_store::statistics() const {
@@ -304,7 +410,7 @@ store_statistics rocksdb_event_store::statistics() const {
     uint64_t n = 0;
     return db.raw().GetAggregatedIntProperty(name, &n) ? n : 0;
   };
-  x.disk_bytes = sum(rocksdb::DB::Properties::kLiveSstFilesSize) + wal_bytes(impl_->directory);
+  x.disk_bytes = impl_->usage.bytes();
   x.memory_bytes = sum(rocksdb::DB::Properties::kSizeAllMemTables)
                    + sum(rocksdb::DB::Properties::kEstimateTableReadersMem);
   if (uint64_t cached = 0; db.raw().GetIntProperty(
@@ -314,6 +420,7 @@ store_statistics rocksdb_event_store::statistics() const {
     x.free_bytes = space->free;
   x.clock_is_ahead = impl_->store.clock->frozen();
   x.is_damaged = db.damage().any();
+  x.overdue_erasures = db.erased().overdue(impl_->store.clock->read_now_ms());
   return x;
 }
 

@@ -24,6 +24,30 @@ set_source_files_properties(support/source_path.cpp PROPERTIES COMPILE_DEFINITIO
 target_include_directories(test-main PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(test-main PUBLIC CAF::core)
 
+# Where the preset compiles sources together, tests too. Each file gets a namespace of its own, because CAF names a
+# test by its line. What the files include has to come before that.
+function(tidings_compile_together target)
+  if(NOT CMAKE_UNITY_BUILD)
+    return()
+  endif()
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${ARGN})
+  set(includes)
+  foreach(source IN LISTS ARGN)
+    file(STRINGS ${source} found REGEX "^#include")
+    get_filename_component(folder ${source} DIRECTORY)
+    string(REPLACE "\"../" "\"${folder}/../" found "${found}")
+    list(APPEND includes ${found})
+  endforeach()
+  list(REMOVE_DUPLICATES includes)
+  list(JOIN includes "\n" includes)
+  set(header ${CMAKE_CURRENT_BINARY_DIR}/${target}.hpp)
+  file(CONFIGURE OUTPUT ${header} CONTENT "#pragma once\n${includes}\n#undef CAF_SUITE\n" @ONLY)
+  set_target_properties(${target} PROPERTIES
+    UNITY_BUILD_UNIQUE_ID test_file
+    UNITY_BUILD_CODE_BEFORE_INCLUDE "#include \"${header}\"\nnamespace test_file {"
+    UNITY_BUILD_CODE_AFTER_INCLUDE "}\n#undef CAF_SUITE")
+endfunction()
+
 # One executable per layer; within it one suite per file, with the file's name. CAF's runner exits with
 # success when its filter matches nothing, hence the failure expression.
 function(tidings_unit_tests layer)
@@ -32,7 +56,7 @@ function(tidings_unit_tests layer)
     return()
   endif()
   add_executable(test-${layer} ${sources})
-  set_target_properties(test-${layer} PROPERTIES UNITY_BUILD OFF) # CAF names a test by its line
+  tidings_compile_together(test-${layer} ${sources})
   target_include_directories(test-${layer} PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
   target_link_libraries(test-${layer} PRIVATE ${ARGN} test-main nlohmann_json::nlohmann_json)
   # Takes a third of the time; what is tested stays fast.
@@ -47,7 +71,9 @@ function(tidings_unit_tests layer)
   endforeach()
 endfunction()
 
+set_source_files_properties(cluster/frame_codec.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON) # replaces operator new
 tidings_unit_tests(core tidings-core)
+tidings_unit_tests(logging tidings-logging)
 tidings_unit_tests(identity tidings-identity OpenSSL::Crypto)
 tidings_unit_tests(storage tidings-storage)
 tidings_unit_tests(cluster tidings-cluster OpenSSL::SSL OpenSSL::Crypto)

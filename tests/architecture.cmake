@@ -22,6 +22,11 @@ foreach(folder include core)
   forbid(${folder} "caf/|boost/|rocksdb/|spdlog/|openssl/|actors/|client/|cluster/|http/|identity/|storage/|server/"
     "the vocabulary knows no other layer")
 endforeach()
+forbid(logging "caf/|boost/|rocksdb/|openssl/|actors/|client/|cluster/|http/|identity/|storage/|server/"
+  "the log knows spdlog and the vocabulary")
+foreach(folder storage actors http server)
+  forbid(${folder} "spdlog/" "lines of the log go through logging/logger.hpp, which knows their fields")
+endforeach()
 forbid(identity "caf/|boost/|rocksdb/|spdlog/|actors/|client/|cluster/|http/|storage/|server/"
   "identity knows OpenSSL and the vocabulary")
 forbid(storage "caf/|boost/|actors/|client/|cluster/|http/|identity/|server/" "storage knows RocksDB and the vocabulary")

@@ -4,10 +4,10 @@
 #include "actors/cluster/link_actor.hpp"
 #include "actors/cluster/socket.hpp"
 #include "actors/runtime/indispensable.hpp"
+#include "logging/logger.hpp"
 
 #include <caf/all.hpp>
 #include <caf/io/all.hpp>
-#include <spdlog/spdlog.h>
 
 #include <system_error>
 
@@ -25,7 +25,7 @@ caf::behavior accept_links(caf::io::broker* self, int socket, link_settings_ptr 
   auto is_failing = std::make_shared<bool>(false);
   auto on_failure = [=](int error) {
     if (!std::exchange(*is_failing, true))
-      spdlog::warn("links of other members cannot be taken err=\"{}\" retry_ms={}",
+      logger::warn("links of other members cannot be taken err=\"{}\" retry_ms={}",
                    std::generic_category().message(error), pause_after_failure.count());
     self->delayed_send(self, pause_after_failure, caf::tick_atom_v);
   };

@@ -1,10 +1,10 @@
 #include "actors/cluster/link_actor.hpp"
 
 #include "actors/runtime/indispensable.hpp"
+#include "logging/logger.hpp"
 
 #include <caf/all.hpp>
 #include <caf/io/all.hpp>
-#include <spdlog/spdlog.h>
 
 #include <atomic>
 #include <sys/socket.h>
@@ -44,7 +44,7 @@ caf::behavior link_state::make_behavior(caf::io::connection_handle connection, l
   });
   self_->set_exception_handler([this](std::exception_ptr& x) { // of this link alone
     auto why = to_exit_reason(x);
-    spdlog::error("a link of the cluster failed err=\"{}\"", to_text(why));
+    logger::error("a link of the cluster failed err=\"{}\"", to_text(why));
     report_down(close_reason::connection_lost, false, "it failed here");
     return why;
   });

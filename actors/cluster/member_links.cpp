@@ -1,9 +1,10 @@
 #include "actors/cluster/member_links.hpp"
 
 #include "actors/cluster/dialer.hpp"
+#include "logging/logger.hpp"
+#include "tidings/listen_address.hpp"
 
 #include <caf/all.hpp>
-#include <spdlog/spdlog.h>
 
 #include <algorithm>
 #include <memory>
@@ -45,19 +46,16 @@ void member_links::follow_list() {
 }
 
 void member_links::dial(const member_list::member& x) {
-  auto colon = x.address.rfind(':');
-  auto host = x.address.substr(0, colon);
-  if (host.size() > 2 && host.front() == '[')
-    host = host.substr(1, host.size() - 2);
-  auto port = static_cast<uint16_t>(std::stoul(x.address.substr(colon + 1)));
+  auto [host, port] = *split_address(x.address); // the list holds no other
   dialers_[x.name] = {
-    cluster::spawn_dialer(self_->system(), {host, port}, settings_, caf::actor{self_}), x.address};
+    cluster::spawn_dialer(self_->system(), {std::move(host), port}, settings_, caf::actor{self_}),
+    x.address};
 }
 
 void member_links::on_up(const cluster::link_up& x) {
   auto& who = x.peer;
   if (has_rival(who)) {
-    spdlog::error("two nodes claim to be the same member member={} address={}", who.member,
+    logger::error("two nodes claim to be the same member member={} address={}", who.member,
                   x.address);
     caf::anon_send(x.actor, cluster::link_close{close_reason::not_a_member,
                                                 "another node is linked under this name"});
@@ -81,7 +79,7 @@ void member_links::on_up(const cluster::link_up& x) {
   view.incarnation = who.incarnation;
   view.trouble.clear();
   ++ups_;
-  spdlog::info("linked member={} node={} address={} dialled={}", who.member, to_string(who.node),
+  logger::info("linked member={} node={} address={} dialled={}", who.member, to_string(who.node),
                x.address, x.dialled);
   if (!x.dialled)
     want_dial(who.member, false);
@@ -116,7 +114,7 @@ void member_links::on_down(const cluster::link_down& x) {
   view.since_ms = clock_.wall_ms();
   view.trouble = to_string(x.reason);
   ++downs_;
-  spdlog::warn("link lost member={} reason={} by-peer={} detail=\"{}\"", gone.member,
+  logger::warn("link lost member={} reason={} by-peer={} detail=\"{}\"", gone.member,
                to_string(x.reason), x.by_peer, x.text);
   want_dial(gone.member, true);
   owner_.on_unlinked(x.link);
@@ -142,7 +140,7 @@ void member_links::note_trouble(const cluster::link_down& x) {
   auto now = clock_.steady_ms();
   if (now >= quiet_until_ms_) { // whoever can connect could fill the log
     quiet_until_ms_ = now + 1'000;
-    spdlog::warn("a connection to the cluster port was turned away address={} reason=\"{}\" "
+    logger::warn("a connection to the cluster port was turned away address={} reason=\"{}\" "
                  "all-so-far={}",
                  x.address, text, refused_);
   }
@@ -155,7 +153,7 @@ void member_links::note_trouble(const std::string& address, const std::string& t
     if (member.address != address || view.linked || view.trouble == text)
       continue;
     view.trouble = text;
-    spdlog::warn("no link member={} reason=\"{}\"", member.name, text);
+    logger::warn("no link member={} reason=\"{}\"", member.name, text);
   }
 }
 

@@ -1,13 +1,17 @@
 #include "actors/cluster/member_requests.hpp"
 
+#include "logging/logger.hpp"
+
 #include <caf/all.hpp>
-#include <spdlog/spdlog.h>
 
 #include <vector>
 
 namespace tidings {
 
 namespace {
+
+/// Of questions that end with their answer or with their link.
+constexpr auto as_long_as_the_link = int64_t{1} << 50;
 
 /// Waits for the outcome of a publish that another member passed on. On the thread of a shard.
 class forwarded_listener : public publish_listener {
@@ -46,6 +50,8 @@ void member_requests::on_request(uint64_t link, const cluster::request& x) {
       return take(link, x);
     case request_kind::view:
       return look(link, x);
+    case request_kind::presence:
+      return hear_presence(link, x);
     default:
       return; // of a version to come, or not of these
   }
@@ -142,7 +148,6 @@ caf::typed_response_promise<member_answer> member_requests::ask_view(const membe
     }
   if (waiting >= env_.cfg.view_requests)
     return refuse_with(is_late ? member_state::timeout : member_state::overloaded);
-  constexpr auto as_long_as_the_link = int64_t{1} << 50;
   auto number = ++last_view_;
   views_[number] = {*link, now + env_.cfg.view_timeout.count()};
   ask(*link, request_kind::view, x.body, as_long_as_the_link,
@@ -159,6 +164,31 @@ void member_requests::look(uint64_t link, const cluster::request& x) {
   self_->request(env_.views, no_timeout, list_atom_v, x.body)
     .then([this, link, id = x.id](const std::string& body) { respond(link, id, body); },
           [this, link, id = x.id](const caf::error&) { respond(link, id, {}); });
+}
+
+void member_requests::hear_presence(uint64_t link, const cluster::request& x) {
+  self_->request(env_.presence, no_timeout, presence_word{link, x.body})
+    .then(
+      [this, link, id = x.id](const std::string& body) {
+        if (id != 0)
+          respond(link, id, body);
+      },
+      [](const caf::error&) {}); // the broker ends
+}
+
+caf::typed_response_promise<member_answer> member_requests::say_presence(const presence_word& x) {
+  auto promise = self_->make_response_promise<member_answer>();
+  if (!x.wants_answer || !links_.node_at(x.link)) {
+    links_.say(x.link, cluster::request{0, static_cast<uint8_t>(request_kind::presence), x.body});
+    promise.deliver(member_answer{});
+    return promise;
+  }
+  ask(x.link, request_kind::presence, x.body, as_long_as_the_link,
+      [promise](std::optional<std::string> body) mutable {
+        promise.deliver(body ? member_answer{member_state::ok, *std::move(body)}
+                             : member_answer{member_state::unreachable, {}});
+      });
+  return promise;
 }
 
 void member_requests::on_down(uint64_t link) {
@@ -196,7 +226,7 @@ void member_requests::deliver_elsewhere(const committed_batch& batch) {
       continue;
     auto piece = encode_delivery(x);
     if (piece.size() + 2 > request_bytes_max) {
-      spdlog::warn("an event that is not stored is too large for the other members topic={} "
+      logger::warn("an event that is not stored is too large for the other members topic={} "
                    "bytes={}",
                    x.content.topics.front(), piece.size());
       continue;

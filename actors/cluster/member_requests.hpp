@@ -63,6 +63,9 @@ public:
   /// Asks a member for its part of a view.
   caf::typed_response_promise<member_answer> ask_view(const member_question& x);
 
+  /// What this node says to another one about who listens.
+  caf::typed_response_promise<member_answer> say_presence(const presence_word& x);
+
   void on_down(uint64_t link);
 
   void on_tick(int64_t now_ms);
@@ -77,6 +80,7 @@ private:
 
   void take(uint64_t link, const cluster::request& x);
   void look(uint64_t link, const cluster::request& x);
+  void hear_presence(uint64_t link, const cluster::request& x);
   void on_passed_on(const publish_ptr& x, const std::optional<std::string>& body);
   void respond(uint64_t link, uint64_t request, std::string body);
   void refuse(const publish_ptr& x, const failure& why);

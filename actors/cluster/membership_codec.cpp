@@ -58,16 +58,16 @@ std::optional<cluster::change_outcome> decode_change_outcome(std::string_view bo
   }
 }
 
-std::string encode_heads(const std::vector<cluster::origin_head>& xs) {
+std::string encode_heads(const std::vector<log_head>& xs) {
   auto out = json::array();
   for (auto& x : xs)
     out.push_back({x.node, x.at.incarnation, x.at.sequence, x.chain});
   return out.dump();
 }
 
-std::optional<std::vector<cluster::origin_head>> decode_heads(std::string_view body) {
+std::optional<std::vector<log_head>> decode_heads(std::string_view body) {
   try {
-    std::vector<cluster::origin_head> xs;
+    std::vector<log_head> xs;
     for (auto& x : json::parse(body))
       xs.push_back({x.at(0).get<uint64_t>(),
                     {x.at(1).get<uint64_t>(), x.at(2).get<uint64_t>()},

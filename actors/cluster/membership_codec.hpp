@@ -17,7 +17,7 @@ std::optional<cluster::change_request> decode_change(std::string_view body);
 std::string encode_change_outcome(const cluster::change_outcome& x);
 std::optional<cluster::change_outcome> decode_change_outcome(std::string_view body);
 
-std::string encode_heads(const std::vector<cluster::origin_head>& xs);
-std::optional<std::vector<cluster::origin_head>> decode_heads(std::string_view body);
+std::string encode_heads(const std::vector<log_head>& xs);
+std::optional<std::vector<log_head>> decode_heads(std::string_view body);
 
 } // namespace tidings

@@ -1,9 +1,8 @@
 #include "actors/cluster/membership_keeper.hpp"
 
 #include "actors/cluster/membership_codec.hpp"
+#include "logging/logger.hpp"
 #include "tidings/units.hpp"
-
-#include <spdlog/spdlog.h>
 
 #include <algorithm>
 #include <utility>
@@ -60,8 +59,12 @@ void membership_keeper::make(const cluster::change_request& what, change_reply t
                                                  owner_.now_ms() + timeout_ms_);
   if (!begun)
     return then(refusal(begun.error().code, begun.error().detail));
-  spdlog::info("the list of members is to change {}=\"{}\" force={}",
-               what.is_removal ? "remove" : "add", what.member.name, what.force);
+  if (what.is_removal)
+    logger::info("the list of members is to change remove=\"{}\" force={}", what.member.name,
+                 what.force);
+  else
+    logger::info("the list of members is to change add=\"{}\" force={}", what.member.name,
+                 what.force);
   change_ = change_under_way{std::move(*begun), std::move(then), ++changes_};
   tick();
 }
@@ -117,7 +120,7 @@ void membership_keeper::finish(cluster::change_outcome outcome) {
   if (outcome.refused && change_->drains)
     owner_.ask(change_->what.member(), request_kind::drain, "0", [](const auto&) {});
   if (outcome.refused)
-    spdlog::warn("the list of members stays as it is reason=\"{}\"", outcome.refused->detail);
+    logger::warn("the list of members stays as it is reason=\"{}\"", outcome.refused->detail);
   auto then = std::move(change_->then);
   change_.reset();
   then(outcome);
@@ -130,7 +133,7 @@ std::string membership_keeper::take_list(std::string_view body) {
   if (!supersedes(*list, present_))
     return {};
   if (auto why = owner_.keep(*list)) {
-    spdlog::error("cannot keep the new list of members err=\"{}\"", why->detail);
+    logger::error("cannot keep the new list of members err=\"{}\"", why->detail);
     return why->detail;
   }
   if (change_)
@@ -190,7 +193,7 @@ void membership_keeper::check_leaving() {
     return;
   leaves_until_ms_.reset();
   owner_.set_draining(draining());
-  spdlog::warn("this node takes new work again: it was to be removed and was not");
+  logger::warn("this node takes new work again: it was to be removed and was not");
 }
 
 void membership_keeper::check_drains() {

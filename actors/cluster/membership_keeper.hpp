@@ -23,10 +23,10 @@ public:
     virtual ~host() = default;
 
     /// All members but this node.
-    virtual std::vector<cluster::member_state> others() const = 0;
+    virtual std::vector<cluster::member_progress> others() const = 0;
 
     /// What this node has on disk.
-    virtual std::vector<cluster::origin_head> heads() const = 0;
+    virtual std::vector<log_head> heads() const = 0;
 
     /// Asks a member that is linked. Without a link the answer is nullopt, at once.
     virtual void ask(const std::string& member, request_kind kind, std::string body,
@@ -92,7 +92,7 @@ private:
   };
 
   struct drain_under_way {
-    std::vector<cluster::origin_head> heads;
+    std::vector<log_head> heads;
     int64_t deadline_ms = 0;
     drain_reply then;
   };

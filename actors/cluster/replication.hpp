@@ -44,8 +44,18 @@ struct replica_work {
   bool set_aside = false;
 };
 
-/// Events of another node for the streams of this one: not stored.
+/// Events for the streams of this node that it does not store: those of another node, or its own
+/// words.
 using delivery_ptr = std::shared_ptr<const std::vector<record>>;
+
+/// @param node which one it comes from; 0: this one, which tells the others
+inline delivery_ptr make_delivery(event x, uint64_t node = 0) {
+  x.ephemeral = true;
+  record told;
+  told.node = node;
+  told.content = std::move(x);
+  return std::make_shared<const std::vector<record>>(std::vector<record>{std::move(told)});
+}
 
 using replica_work_ptr = std::shared_ptr<const replica_work>;
 

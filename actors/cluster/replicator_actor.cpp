@@ -10,10 +10,10 @@
 #include "actors/runtime/indispensable.hpp"
 #include "cluster/majority.hpp"
 #include "cluster/replicator.hpp"
+#include "logging/logger.hpp"
 #include "tidings/listen_address.hpp"
 
 #include <caf/all.hpp>
-#include <spdlog/spdlog.h>
 
 #include <algorithm>
 #include <chrono>
@@ -36,21 +36,6 @@ constexpr int64_t view_interval_ms = 500;
 constexpr int64_t rest_delay_ms = 200;     // for who was let in just before, and is not counted yet
 constexpr int64_t answer_grace_ms = 5'000; // beyond the time that the other member takes for it
 
-cluster::origin_head to_head(const log_head& x) {
-  return {x.node, x.at, x.chain};
-}
-
-log_head to_log_head(const cluster::origin_head& x) {
-  return {x.node, x.at, x.chain};
-}
-
-std::vector<cluster::origin_head> to_heads(const std::vector<log_head>& xs) {
-  std::vector<cluster::origin_head> heads;
-  for (auto& x : xs)
-    heads.push_back(to_head(x));
-  return heads;
-}
-
 class replicator_state : public membership_keeper::host, public member_links::listener {
 public:
   static inline const char* name = "tidings.replicator";
@@ -71,7 +56,7 @@ public:
     how.join_timeout_ms = env_.cfg.join_timeout.count();
     how.origins_max = cursor::components_max;
     on_disk_ = env_.store->heads();
-    core_.emplace(self.short_form(), env_.store->incarnation(), to_heads(on_disk_), ++version_,
+    core_.emplace(self.short_form(), env_.store->incarnation(), on_disk_, ++version_,
                   members_->ids(), how, now_ms(), *retired_nodes(*env_.store));
     requests_.emplace(self_, env_, *links_);
     env_.gate->majority = static_cast<uint32_t>(cluster::majority(members_->all().size()));
@@ -96,6 +81,7 @@ public:
       },
       [this](const forwarded_outcome& x) { requests_->on_forwarded(x); },
       [this](const member_question& x) { return requests_->ask_view(x); },
+      [this](const presence_word& x) { return requests_->say_presence(x); },
       [this](const change_order_ptr& x) { return change_members(*x); },
       [this](drain_atom, bool on) { return drain(on); },
       [this](const cluster::link_suspect& x) { links_->on_suspect(x); },
@@ -121,11 +107,11 @@ private:
   // -- the store
 
   void on_report(const commit_report& x) {
-    std::vector<cluster::origin_head> changed;
+    std::vector<log_head> changed;
     for (size_t i = 0; i < x.heads.size(); ++i) // mostly in the same places
       if ((i >= on_disk_.size() || on_disk_[i] != x.heads[i])
           && std::find(on_disk_.begin(), on_disk_.end(), x.heads[i]) == on_disk_.end())
-        changed.push_back(to_head(x.heads[i]));
+        changed.push_back(x.heads[i]);
     if (x.synced) {
       // Of a node that was moved back to nothing there is no head any more.
       for (size_t i = 0; i < on_disk_.size(); ++i)
@@ -232,14 +218,14 @@ private:
     return promise;
   }
 
-  std::vector<cluster::member_state> others() const override {
-    std::vector<cluster::member_state> xs;
+  std::vector<cluster::member_progress> others() const override {
+    std::vector<cluster::member_progress> xs;
     auto status = core_->status();
     for (auto& member : members_->all()) {
       if (member.name == env_.cfg.node)
         continue;
       auto& x = xs.emplace_back(
-        cluster::member_state{member.name, links_->link_to(member.name).has_value(), {}});
+        cluster::member_progress{member.name, links_->link_to(member.name).has_value(), {}});
       for (auto& peer : status.peers)
         if (member.known && peer.node == member.node)
           x.heads = peer.heads;
@@ -247,8 +233,8 @@ private:
     return xs;
   }
 
-  std::vector<cluster::origin_head> heads() const override {
-    return to_heads(on_disk_);
+  std::vector<log_head> heads() const override {
+    return on_disk_;
   }
 
   void ask(const std::string& member, request_kind kind, std::string body,
@@ -268,11 +254,11 @@ private:
     auto was_out = is_out();
     members_->set(x);
     env_.gate->majority = static_cast<uint32_t>(cluster::majority(members_->all().size()));
-    spdlog::info("the list of members has changed version={} members=\"{}\"", x.version,
+    logger::info("the list of members has changed version={} members=\"{}\"", x.version,
                  fmt::join(to_texts(x), " "));
     env_.on_members(x); // before anything else is taken: topics may have other owners
     if (is_out() && !was_out)
-      spdlog::error("this node was removed from the cluster: it takes no new work; stop it");
+      logger::error("this node was removed from the cluster: it takes no new work; stop it");
     set_draining(keeper_->draining());
     core_->set_members(++version_, members_->ids());
     links_->follow_list();
@@ -285,7 +271,7 @@ private:
     if (on == is_draining_)
       return;
     is_draining_ = on;
-    spdlog::info("{}", on ? "draining: takes no new work" : "takes work again");
+    logger::info("{}", on ? "draining: takes no new work" : "takes work again");
     env_.gate->resting = on;
     env_.set_draining(on);
     for (auto& x : env_.shards)
@@ -318,6 +304,7 @@ private:
     if (members_->learn(who.member, who.node.short_form()))
       core_->set_members(++version_, members_->ids());
     core_->link_up(link_id{link}, who.node.short_form());
+    self_->send(env_.presence, member_link{link, true});
     auto& list = keeper_->present();
     if (list.version != 0 && list.version >= who.membership)
       links_->say(link,
@@ -327,6 +314,7 @@ private:
 
   void on_unlinked(uint64_t link) override {
     requests_->on_down(link);
+    self_->send(env_.presence, member_link{link, false});
     core_->link_down(link_id{link});
     perform();
   }
@@ -344,9 +332,9 @@ private:
       return;
     env_.on_trouble(trouble.data());
     if (trouble.empty())
-      spdlog::info("records are exchanged with the other members");
+      logger::info("records are exchanged with the other members");
     else
-      spdlog::warn("not ready: records are not exchanged as they should reason={}", trouble);
+      logger::warn("not ready: records are not exchanged as they should reason={}", trouble);
   }
 
   void apply(cluster::action::send& x) {
@@ -366,7 +354,7 @@ private:
     replica_work work;
     work.ticket = static_cast<uint64_t>(x.work);
     work.node = x.up_to.node;
-    work.forgotten = to_log_head(x.up_to);
+    work.forgotten = x.up_to;
     work.forgotten_after = x.after;
     give_work(std::move(work));
   }
@@ -402,18 +390,13 @@ private:
   void apply(cluster::action::read& x) {
     auto chunk = env_.store->read_origin(x.node, x.after, x.up_to, x.bytes_max);
     if (!chunk) {
-      spdlog::error("cannot read the log for another member err=\"{}\"", chunk.error().detail);
+      logger::error("cannot read the log for another member err=\"{}\"", chunk.error().detail);
       core_->read_done(x.work, {});
       return;
     }
-    std::optional<cluster::origin_head> forgotten;
-    std::vector<cluster::replica> records;
     if (chunk->forgotten)
-      forgotten = to_head(*chunk->forgotten);
-    else
-      for (auto& record : chunk->records)
-        records.push_back({record.at, record.follows, record.chain, std::move(record.body)});
-    core_->read_done(x.work, std::move(records), forgotten);
+      chunk->records.clear(); // they come when asked for from there
+    core_->read_done(x.work, std::move(chunk->records), chunk->forgotten);
   }
 
   void apply(cluster::action::quorum_reached& x) {
@@ -423,7 +406,7 @@ private:
 
   void apply(cluster::action::joined&) {
     env_.gate->joined = true;
-    spdlog::info("joined the cluster name={} members={}", env_.cfg.name, members_->all().size());
+    logger::info("joined the cluster name={} members={}", env_.cfg.name, members_->all().size());
   }
 
   void apply(cluster::action::raise& x) {
@@ -439,7 +422,7 @@ private:
     i->detail = detail;
     i->time_ms = env_.clock->wall_ms();
     ++i->count;
-    spdlog::error("cluster alarm kind={} detail=\"{}\"", kind, detail);
+    logger::error("cluster alarm kind={} detail=\"{}\"", kind, detail);
     if (x.kind == cluster::alarm::incarnation_reused)
       env_.on_broken({errc::storage_corrupt,
                       "another process has written records in the name of this node: its data "
@@ -560,6 +543,7 @@ result<caf::actor> spawn_replicator(caf::actor_system& sys, cluster_environment 
   auto storage = env.storage;
   auto distributor = env.distributor;
   auto views = env.views;
+  auto presence = env.presence;
   auto self = sys.spawn<caf::detached>(replicate, std::move(env), settings);
   auto acceptor = cluster::open_acceptor(sys, *where, settings, self);
   if (!acceptor) {
@@ -570,6 +554,7 @@ result<caf::actor> spawn_replicator(caf::actor_system& sys, cluster_environment 
   caf::anon_send(storage, caf::actor_cast<commit_listener>(self));
   caf::anon_send(distributor, caf::actor_cast<forwarder>(self));
   caf::anon_send(views, caf::actor_cast<inquirer>(self));
+  caf::anon_send(presence, caf::actor_cast<messenger>(self));
   return self;
 }
 

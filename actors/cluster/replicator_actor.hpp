@@ -23,6 +23,7 @@ struct cluster_environment {
   storage_actor storage;
   distributor_actor distributor;
   views_actor views;
+  presence_actor presence;
   std::vector<shard_actor> shards;
   std::shared_ptr<statistics> stats;
   uint64_t publish_bytes_max = 0; ///< see limits.publish-bytes

@@ -84,6 +84,8 @@ std::string encode_publications(const publish_request& x) {
     }
     if (item.what.ttl)
       out["ttl"] = item.what.ttl->count();
+    if (auto& x = item.what.imported)
+      out["imported"] = {x->time_ms, x->expires_at_ms};
     if (item.what.level)
       out["level"] = static_cast<int>(*item.what.level);
     items.push_back(std::move(out));
@@ -104,6 +106,8 @@ publish_ptr decode_publications(std::string_view body) {
       item.what.fingerprint = from.value("fingerprint", uint64_t{0});
       if (auto ttl = from.find("ttl"); ttl != from.end())
         item.what.ttl = milliseconds{ttl->get<int64_t>()};
+      if (auto times = from.find("imported"); times != from.end())
+        item.what.imported = {times->at(0).get<int64_t>(), times->at(1).get<int64_t>()};
       if (auto level = from.find("level"); level != from.end())
         item.what.level = to_level(*level);
     }

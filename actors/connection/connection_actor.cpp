@@ -4,10 +4,10 @@
 #include "actors/runtime/indispensable.hpp"
 #include "actors/runtime/pinned.hpp"
 #include "actors/shard/shard.hpp"
+#include "logging/logger.hpp"
 #include "tidings/text.hpp"
 
 #include <caf/all.hpp>
-#include <spdlog/spdlog.h>
 
 #include <chrono>
 
@@ -32,11 +32,11 @@ public:
   behavior_type make_behavior() override {
     set_exception_handler([this](std::exception_ptr& x) { // of this stream alone
       auto why = to_exit_reason(x);
-      spdlog::error("a stream failed {} err=\"{}\"", description(), to_text(why));
+      logger::error("a stream failed {} err=\"{}\"", description(), to_text(why));
       return why;
     });
-    if (!stream_->has_ended() && spdlog::should_log(spdlog::level::debug)) // else it has no topics
-      spdlog::debug("stream opened {}", description());
+    if (!stream_->has_ended() && logger::is_on(logger::level::debug)) // else it has no topics
+      logger::debug("stream opened {}", description());
     stream_->start();
     return {
       [this](caf::close_atom, end_reason) { quit(); },
@@ -57,7 +57,7 @@ public:
               if (stream_->has_ended())
                 return; // meanwhile: it has no subscription any more
               auto why = from_caf(err);
-              spdlog::warn("replay failed {} err={} detail=\"{}\"", description(),
+              logger::warn("replay failed {} err={} detail=\"{}\"", description(),
                            to_string(why.code), why.detail);
               stream_->on_read_failed(why);
             });
@@ -70,20 +70,20 @@ public:
 
 private:
   /// Who the stream is, for logs.
-  std::string description() const {
+  logger::line description() const {
     auto x = stream_->info();
-    return fmt::format("conn={:016x} user=\"{}\" topics=\"{}\" types=\"{}\" address={}", x.id,
-                       for_log(x.user), for_log(x.topics), for_log(x.types), x.address);
+    return logger::compose("conn={:016x} user=\"{}\" topics=\"{}\" types=\"{}\" address={}", x.id,
+                           for_log(x.user), for_log(x.topics), for_log(x.types), x.address);
   }
 
   /// Clients come and go; what the broker ends is worth a look.
   void log_end(end_reason why) const {
-    auto level = why == end_reason::closed || why == end_reason::slow_reader ? spdlog::level::info
-                                                                             : spdlog::level::debug;
-    if (!spdlog::should_log(level))
+    auto level = why == end_reason::closed || why == end_reason::slow_reader ? logger::level::info
+                                                                             : logger::level::debug;
+    if (!logger::is_on(level))
       return;
     auto x = stream_->info();
-    spdlog::log(level, "stream ended {} reason={} seconds={} events={} bytes={} dropped={}",
+    logger::log(level, "stream ended {} reason={} seconds={} events={} bytes={} dropped={}",
                 description(), to_string(why), (stream_->age_ms() + 500) / 1000, x.events, x.bytes,
                 x.dropped);
   }

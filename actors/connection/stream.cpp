@@ -52,33 +52,13 @@ void count_end(statistics& stats, end_reason why) {
   }
 }
 
-} // namespace
-
-const char* to_string(end_reason x) noexcept {
-  switch (x) {
-    case end_reason::client_gone:
-      return "client_gone";
-    case end_reason::connection_lost:
-      return "connection_lost";
-    case end_reason::shutdown:
-      return "shutdown";
-    case end_reason::max_age:
-      return "max_age";
-    case end_reason::closed:
-      return "closed";
-    case end_reason::slow_reader:
-      return "slow_reader";
-    case end_reason::token_expired:
-      return "token_expired";
-    case end_reason::revoked:
-      return "revoked";
-    case end_reason::replaced:
-      return "replaced";
-    case end_reason::storage_failed:
-      return "storage_failed";
-  }
-  return "unknown";
+/// Where who has everything but this record stands. One that is not stored has the position of the
+/// one before it.
+lsn place_before(const record& x) noexcept {
+  return x.content.ephemeral ? x.position : lsn{to_integer(x.position) - 1};
 }
+
+} // namespace
 
 stream::stream(shard& home, owner& of, uint64_t id, stream_request what,
                std::shared_ptr<byte_sink> sink)
@@ -122,7 +102,7 @@ void stream::start() {
     return;
   }
   auto begin = std::exchange(opening_, nullptr);
-  position_ = place ? *place : begin->head;
+  began_ = position_ = place ? *place : begin->head;
   quiet_ = false; // it begins at a known place: whatever is missing behind it is a loss
   state_ = state::catching_up;
   append_ready(out, place ? std::string{} : begin->head_id, true);
@@ -209,7 +189,7 @@ void stream::on_chunk(replay_chunk& x) {
     }
     opening_.reset();
     state_ = state::catching_up;
-    position_ = x.after;
+    began_ = position_ = x.after;
     append_ready(ready, x.after_id, x.recovered);
   }
   add(stats.delivered, x.events);
@@ -219,13 +199,13 @@ void stream::on_chunk(replay_chunk& x) {
   quiet_ = x.quiet;
   seen_ = std::move(x.seen);
   caught_up_ = caught_up_ || x.end_reached;
-  position_ = std::max(position_, x.covered);
+  auto before = std::exchange(position_, std::max(position_, x.covered));
   if (x.events + x.gaps != 0)
     id_sent_ = position_;
   if (!ready.empty())
-    write(ready += x.bytes);
+    write(ready += x.bytes, before);
   else if (!x.bytes.empty())
-    write(x.bytes);
+    write(x.bytes, before);
   advance();
 }
 
@@ -392,10 +372,10 @@ bool stream::took(const delivery& x, size_t taken) {
             *run.batch,
             std::string_view{encoded.bytes}.substr(begin, end - begin).substr(taken - passed));
           position_ = record.position;
+          taken_ = place_before(record);
           ++events_;
         } else {
-          position_ =
-            record.content.ephemeral ? record.position : lsn{to_integer(record.position) - 1};
+          position_ = place_before(record);
         }
         block();
         return false;
@@ -419,7 +399,14 @@ void stream::keep_rest(const committed_batch& of, std::string_view rest) {
 
 /// Writes the broker's own frames.
 void stream::write(std::string_view bytes) {
+  write(bytes, position_);
+}
+
+/// Writes frames, among them the events behind a position.
+void stream::write(std::string_view bytes, lsn before) {
   wrote_at_tick_ = home_.wheel().now();
+  if (tail_.empty())
+    taken_ = before;
   if (blocked_) {
     tail_.append(bytes);
     return;
@@ -614,6 +601,7 @@ void stream::end(end_reason why) {
     home_.flush();
   if (state_ == state::live) {
     settle_live();
+    position_ = reached();
     group->leave_live(*this);
   }
   stop_lagging();
@@ -632,6 +620,7 @@ void stream::end(end_reason why) {
     sink_->close(sink_->write({&bytes, 1}) == out.size());
   }
   count_end(home_.stats(), why);
+  home_.remember(*this, why);
   owner_.ended(why); // first: it keeps the owner alive, whose last handle the shard drops
   home_.leave(*this);
 }
@@ -644,19 +633,23 @@ int64_t stream::age_ms() const {
   return home_.clock().wall_ms() - since_ms_;
 }
 
-connection_info stream::info() const {
-  connection_info x;
+/// All up to here has been given to the socket.
+lsn stream::reached() const {
+  if (state_ == state::live)
+    return group->has_pending() ? place_before(group->first_pending()) : home_.head();
+  return tail_.empty() ? position_ : taken_;
+}
+
+stream_record stream::sum_up() const {
+  stream_record x;
   x.id = id_;
   x.address = sink_->peer();
   if (by_)
     x.user = by_->user;
-  x.topics = group->what().key();
-  x.topics.resize(std::min(x.topics.find('\n'), x.topics.size())); // without the rights
-  for (auto& type : group->what().types())
-    x.types += (x.types.empty() ? "" : ",") + type;
+  x.who = group->who();
   x.since_ms = since_ms_;
-  x.state = state_ == state::live ? "live" : blocked_ ? "blocked" : "replaying";
-  x.position = state_ == state::live ? home_.head() : position_;
+  x.began = began_;
+  x.position = reached();
   x.events = events_;
   x.bytes = bytes_;
   if (state_ == state::live) {
@@ -664,6 +657,12 @@ connection_info stream::info() const {
     x.bytes += group->delivered().bytes - joined_at_bytes_;
   }
   x.dropped = dropped_;
+  return x;
+}
+
+connection_info stream::info() const {
+  auto x = to_info(sum_up());
+  x.state = state_ == state::live ? "live" : blocked_ ? "blocked" : "replaying";
   return x;
 }
 

@@ -2,6 +2,7 @@
 
 #include "actors/connection/lag_queue.hpp"
 #include "actors/connection/stream_profile.hpp"
+#include "actors/connection/stream_record.hpp"
 #include "actors/connection/unsent.hpp"
 #include "actors/messages.hpp"
 #include "actors/shard/subscriber.hpp"
@@ -87,6 +88,9 @@ public:
 
   connection_info info() const;
 
+  /// What it has come to.
+  stream_record sum_up() const;
+
   int64_t age_ms() const;
 
   /// Who reads; nullptr: somebody whose rights do not end.
@@ -121,6 +125,7 @@ private:
   enum class state : uint8_t { opening, catching_up, live, ended };
 
   void write(std::string_view bytes);
+  void write(std::string_view bytes, lsn before);
   void write_live(std::string_view bytes);
   bool may_read() const;
   void block();
@@ -130,6 +135,7 @@ private:
   void read_on(start_point from);
   void go_live();
   void settle_live();
+  lsn reached() const;
   void fall_behind();
   void miss(lag_queue::place x);
   void stop_lagging();
@@ -150,7 +156,9 @@ private:
   std::string preface_;              // until started
   std::unique_ptr<lag_queue> lag_;   // since it fell behind, until it is live again
   uint64_t id_;
-  lsn position_{};      // while not live: all up to here has been sent
+  lsn began_{};
+  lsn position_{};      // while not live: all up to here has been sent, or is in `tail_`
+  lsn taken_{};         // while there is a tail: all up to here has been sent
   lsn id_sent_{};       // the position that the reader's last id stands for
   uint64_t events_ = 0; // while live: without those that the group counts
   uint64_t bytes_ = 0;

@@ -1,30 +1,21 @@
 #include "actors/connection/stream_profile.hpp"
 
+#include "tidings/chunk_coding.hpp"
 #include "tidings/sse.hpp"
 #include "tidings/text.hpp"
-
-#include <cstdio>
 
 namespace tidings {
 
 namespace {
 
-/// Appends what `write` appends, as one HTTP/1.1 chunk if the profile wants that.
+/// Appends what `write` appends, as one chunk if the profile wants that.
 template <class F>
 void framed(std::string& out, const stream_profile& p, F write) {
-  if (!p.chunked) {
-    write(out);
-    return;
-  }
-  std::string body;
-  write(body);
-  if (body.empty()) // an empty chunk would end the response
-    return;
-  char head[20];
-  auto n = std::snprintf(head, sizeof head, "%zx\r\n", body.size());
-  out.append(head, static_cast<size_t>(n));
-  out += body;
-  out += "\r\n";
+  if (!p.chunked)
+    return write(out);
+  auto begun = chunk_coding::begin(out);
+  write(out);
+  chunk_coding::end(out, begun);
 }
 
 milliseconds retry_between(const stream_profile& p, double dice) {
@@ -134,7 +125,7 @@ void append_position(std::string& out, const stream_profile& p, std::string_view
 
 void append_end(std::string& out, const stream_profile& p) {
   if (p.chunked)
-    out += "0\r\n\r\n";
+    out += chunk_coding::end_of_body;
 }
 
 } // namespace tidings

@@ -110,9 +110,14 @@ void append_counts(std::string& out, const mailbox_counts& x) {
   out += '}';
 }
 
-std::optional<lsn> mailbox_reader::position_of(const std::string& id) const {
+std::optional<lsn> mailbox_reader::position_of(const std::string& id, int64_t now_ms) const {
   auto parsed = event_id::parse(id);
-  return parsed ? store_.find(*parsed) : std::nullopt;
+  if (!parsed)
+    return std::nullopt;
+  if (auto found = store_.find(*parsed))
+    return found;
+  auto imported = store_.find_key(key_of_imported(*parsed), now_ms);
+  return imported && *imported ? std::optional{(*imported)->position} : std::nullopt;
 }
 
 result<mailbox_page> mailbox_reader::read_page(const mailbox_query& x, int64_t now_ms) const {
@@ -131,7 +136,7 @@ result<mailbox_page> mailbox_reader::read_page(const mailbox_query& x, int64_t n
     std::stable_sort(entries->begin(), entries->end(),
                      [](auto& a, auto& b) { return a.level > b.level; });
   if (!x.after.empty()) {
-    auto after = position_of(x.after);
+    auto after = position_of(x.after, now_ms);
     if (!after)
       return failure{errc::invalid_parameter, "the cursor is not the id of an item"};
     std::erase_if(*entries, [&](auto& entry) {
@@ -177,6 +182,33 @@ result<mailbox_page> mailbox_reader::read_page(const mailbox_query& x, int64_t n
   return page;
 }
 
+result<mailbox_page> mailbox_reader::read_marks(const marks_query& x) const {
+  auto marks = store_.marks(x.user, x.item, x.limit);
+  if (!marks)
+    return marks.error();
+  mailbox_page page;
+  page.text = "{\"changes\":[";
+  for (auto& mark : marks->found) {
+    auto id = store_.id_at(mark.entry.item);
+    if (!id)
+      continue; // gone
+    page.text += page.text.back() == '[' ? "{\"user\":" : ",{\"user\":";
+    append_json_string(page.text, mark.user);
+    page.text += ",\"item\":\"";
+    id->append_to(page.text, store_.is_member());
+    page.text += "\",\"state\":\"";
+    page.text += to_string(mark.entry.state);
+    page.text += "\"}";
+  }
+  page.text += "],\"next\":";
+  if (marks->end_reached)
+    page.text += "null";
+  else
+    append_json_string(page.text, marks->user + ',' + std::to_string(to_integer(marks->item)));
+  page.text += '}';
+  return page;
+}
+
 result<mailbox_listing> mailbox_reader::look_up(const mailbox_lookup& x, int64_t now_ms) const {
   auto entries = store_.mailbox(x.user, x.entries_max, now_ms);
   if (!entries)
@@ -184,7 +216,7 @@ result<mailbox_listing> mailbox_reader::look_up(const mailbox_lookup& x, int64_t
   mailbox_listing listing;
   listing.entries = std::move(*entries);
   for (auto& id : x.ids)
-    if (auto position = position_of(id))
+    if (auto position = position_of(id, now_ms))
       listing.named.push_back(*position);
   std::sort(listing.named.begin(), listing.named.end());
   return listing;

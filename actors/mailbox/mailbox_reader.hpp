@@ -20,9 +20,14 @@ public:
 
   result<mailbox_listing> look_up(const mailbox_lookup& x, int64_t now_ms) const;
 
+  /// `{"changes":[{"user":"42","item":"c1.…","state":"read"}],"next":…}`; `next` is null on the
+  /// last page.
+  result<mailbox_page> read_marks(const marks_query& x) const;
+
 private:
-  /// The position that an item's id stands for; nullopt: none of this store's.
-  std::optional<lsn> position_of(const std::string& id) const;
+  /// The position that an item's id stands for, here or on the broker that it was imported from;
+  /// nullopt: none of this store's.
+  std::optional<lsn> position_of(const std::string& id, int64_t now_ms) const;
 
   const event_store& store_;
 };

@@ -9,7 +9,7 @@ namespace tidings {
 
 namespace {
 
-constexpr auto check_interval = std::chrono::seconds{1};
+constexpr auto idle_check_interval = std::chrono::seconds{1};
 
 class mailroom_state {
 public:
@@ -31,7 +31,7 @@ public:
     clock_ = clock;
     env.mailroom = mailroom_actor{self_};
     world_ = std::make_shared<mailbox_environment>(std::move(env));
-    self_->delayed_send(mailroom_actor{self_}, check_interval, caf::tick_atom_v);
+    self_->delayed_send(mailroom_actor{self_}, idle_check_interval, caf::tick_atom_v);
     return {
       [this](const mailbox_order_ptr& x) {
         auto& to = mailbox_of(x->user);
@@ -41,7 +41,7 @@ public:
       [this](idle_atom, const std::string& user, uint64_t orders) { let_go(user, orders); },
       [this](caf::tick_atom) {
         sweep();
-        self_->delayed_send(mailroom_actor{self_}, check_interval, caf::tick_atom_v);
+        self_->delayed_send(mailroom_actor{self_}, idle_check_interval, caf::tick_atom_v);
       },
       [this](const config_ptr& x) {
         config_ = x;

@@ -1,7 +1,8 @@
 #include "actors/runtime/indispensable.hpp"
 
+#include "logging/logger.hpp"
+
 #include <caf/all.hpp>
-#include <spdlog/spdlog.h>
 
 #include <string>
 
@@ -34,7 +35,7 @@ void report_failure(const caf::actor_system& sys, const std::string& who, const 
   if (listener && listener->on_part_failed)
     listener->on_part_failed(x);
   else
-    spdlog::error("{}", x.detail);
+    logger::error("{}", x.detail);
 }
 
 void be_indispensable(caf::scheduled_actor* self) {

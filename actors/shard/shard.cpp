@@ -5,12 +5,22 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <cstdio>
 #include <functional>
 
 namespace tidings {
 
 namespace {
+
+constexpr std::chrono::steady_clock::time_point never{};
+
+/// Who a stream is for, as others may see them.
+present_user reader_of(const stream& x) {
+  auto* who = x.by();
+  return who && !who->user.empty() ? present_user{who->user, who->shown, who->issued_at_ms}
+                                   : present_user{};
+}
 
 /// Whether a part of it has no content any more, and only the log can say what is missing.
 bool has_missing(const committed_batch& x) {
@@ -105,6 +115,14 @@ void shard::join(stream& x, const subscription_ptr& who) {
   x.group = &group_of(who, profile.format, profile.chunked);
   ++x.group->members;
   streams_.emplace(x.id(), &x);
+  report_presence(x, true);
+}
+
+void shard::remember(const stream& x, end_reason why) {
+  auto what = x.sum_up();
+  what.ended_ms = env_.clock->wall_ms();
+  what.why = why;
+  env_.ended->add(std::move(what), env_.cfg->stream.ended_kept);
 }
 
 void shard::leave(stream& x) {
@@ -114,6 +132,7 @@ void shard::leave(stream& x) {
   std::erase(later_, &x);
   wheel_.remove(x);
   subtract(env_.stats->streams_open);
+  report_presence(x, false);
   if (agent_)
     agent_->announce(x.group->who(), false);
   leave_group(x);
@@ -127,6 +146,7 @@ subscriber_group& shard::group_of(const subscription_ptr& who, wire_format forma
   if (!entry) {
     entry = std::make_unique<subscriber_group>(who, format, chunked);
     index_.add(*entry);
+    follow_presence(*who, true);
   }
   return *entry;
 }
@@ -138,6 +158,7 @@ void shard::leave_group(subscriber& x) {
     return;
   std::erase(touched_, group);
   index_.remove(*group);
+  follow_presence(group->what(), false);
   auto key = group->what().key();
   key += '\n';
   key +=
@@ -206,6 +227,32 @@ connection_page shard::connections(const connection_query& x) const {
   return out;
 }
 
+presence_roll shard::watch(const presence_watch& x) {
+  watched_.watch(x.topic, x.number);
+  presence_roll all{x.topic, x.number, {}};
+  for (auto& [id, who] : streams_) {
+    auto& topics = who->group->what().topics();
+    if (std::binary_search(topics.begin(), topics.end(), x.topic))
+      all.streams.push_back(reader_of(*who));
+  }
+  return all;
+}
+
+void shard::report_presence(const stream& x, bool opened) {
+  if (agent_)
+    watched_.for_each_of(x.group->what(), [&](const std::string& topic, uint64_t number) {
+      agent_->report_presence({topic, number, reader_of(x), opened});
+    });
+}
+
+/// Streams with the same subscription want to be told of the same listeners.
+void shard::follow_presence(const subscription& who, bool on) {
+  auto& topics = who.topics();
+  auto i = std::lower_bound(topics.begin(), topics.end(), presence_prefix);
+  for (; agent_ && i != topics.end() && i->starts_with(presence_prefix); ++i)
+    agent_->follow_presence({std::string{topic_of_presence(*i)}, on});
+}
+
 void shard::configure(config_ptr x) {
   env_.cfg = std::move(x);
 }
@@ -231,8 +278,18 @@ void shard::on_commit(const commit_notice& x) {
   for (auto& answer : x.answers)
     if (auto who = answer->listener.lock())
       who->on_published(answer);
+  if (!x.answers.empty())
+    count_answers(x.answers);
   if (x.batch)
     collect(x.batch);
+}
+
+/// They are out: how long they took.
+void shard::count_answers(const std::vector<publish_ptr>& xs) {
+  auto now = std::chrono::steady_clock::now();
+  for (auto& x : xs)
+    if (x->since != never && !x->unattended()) // that was answered before it was stored
+      env_.stats->publish_answer.add(now - x->since);
 }
 
 /// Lets streams that are up to date read what comes now from the log, which tells of gaps.
@@ -271,7 +328,7 @@ void shard::collect(const batch_ptr& batch) {
   }
   head_ = batch->last();
   recent_.push(batch);
-  if (!is_whole)
+  if (!is_whole || has_erasure(records)) // only the log knows what is left
     recent_.start_after(head_);
   if (!touched_.empty() || !early_.empty()) {
     turn_.push_back(batch);
@@ -299,10 +356,19 @@ void shard::flush() {
   for (auto* group : touched_)
     delivered += group->deliver(wheel_.now(), head_);
   if (delivered != 0)
-    add(env_.stats->delivered, delivered);
+    count_deliveries(delivered);
   touched_.clear();
   turn_.clear();
   flushing_ = false;
+}
+
+/// What was written in this turn: all of it took as long as the first of it.
+void shard::count_deliveries(uint64_t n) {
+  add(env_.stats->delivered, n);
+  auto first =
+    std::find_if(turn_.begin(), turn_.end(), [](auto& x) { return x->since() != never; });
+  if (first != turn_.end())
+    env_.stats->delivery.add(std::chrono::steady_clock::now() - (*first)->since(), n);
 }
 
 void shard::wake_early() {

@@ -2,6 +2,8 @@
 
 #include "actors/connection/stream.hpp"
 #include "actors/handles.hpp"
+#include "actors/presence/watched_topics.hpp"
+#include "actors/shard/ended_streams.hpp"
 #include "actors/shard/recent_batches.hpp"
 #include "actors/shard/subscriber.hpp"
 #include "actors/subscription_index.hpp"
@@ -27,7 +29,8 @@ struct shard_environment {
   lsn head{};             ///< last position of the log before this run
   cursor head_at;         ///< where who has read it all stands
   std::shared_ptr<statistics> stats;
-  const clock_source* clock = nullptr; ///< outlives the shard
+  std::shared_ptr<ended_streams> ended = std::make_shared<ended_streams>(); ///< of all shards
+  const clock_source* clock = nullptr;                                      ///< outlives the shard
 
   /// Runs something later on the shard's thread, after what is ready there now.
   std::function<void(std::function<void()>)> post;
@@ -61,6 +64,8 @@ public:
     virtual void list_topics(topics_request x,
                              std::function<void(result<topic_summaries>)> then) = 0;
     virtual void read_mailbox(mailbox_query x, std::function<void(result<mailbox_page>)> then) = 0;
+    virtual void read_marks(marks_query x, std::function<void(result<mailbox_page>)> then) = 0;
+    virtual void plan_erasure(erasure_order x, std::function<void(result<erasure_plan>)> then) = 0;
     virtual void change_mailbox(mailbox_order x,
                                 std::function<void(result<mailbox_outcome>)> then) = 0;
 
@@ -70,6 +75,18 @@ public:
     /// Ends the streams, on all shards, of those who may not stay.
     virtual void dismiss(caller_judge may_stay) = 0;
     virtual void close_connection(uint64_t id, end_reason why, std::function<void(bool)> then) = 0;
+
+    /// Who listens to a topic, on all members.
+    virtual void list_presence(presence_query x,
+                               std::function<void(result<presence_page>)> then) = 0;
+    virtual void follow_presence(presence_interest x) = 0;
+    virtual void report_presence(presence_step x) = 0;
+
+    virtual void hold_backup(std::function<void(result<backup_listing>)> then) = 0;
+    virtual void read_backup(backup_piece x, std::function<void(result<std::string>)> then) = 0;
+
+    /// Answers whether there was such a backup.
+    virtual void end_backup(uint64_t id, std::function<void(result<bool>)> then) = 0;
 
     // Only for members of a cluster.
     virtual void change_members(cluster::change_request x,
@@ -161,6 +178,14 @@ public:
 
   connection_page connections(const connection_query& x) const;
 
+  /// Reports from now on who comes and goes.
+  /// @returns who is there
+  presence_roll watch(const presence_watch& x);
+
+  void unwatch(const presence_watch& x) {
+    watched_.unwatch(x.topic);
+  }
+
   bool close(uint64_t id, end_reason why);
 
   /// The same, but not within this call.
@@ -185,6 +210,9 @@ public:
 
   /// Puts a stream into its group; the group is made if there is none.
   void join(stream& x, const subscription_ptr& who);
+
+  /// Keeps what can be said of a stream that has just ended.
+  void remember(const stream& x, end_reason why);
 
   /// Takes a stream out of everything.
   void leave(stream& x);
@@ -226,8 +254,12 @@ private:
   subscriber_group& group_of(const subscription_ptr& who, wire_format format, bool chunked);
   void leave_group(subscriber& x);
   void collect(const batch_ptr& batch);
+  void count_answers(const std::vector<publish_ptr>& xs);
+  void count_deliveries(uint64_t n);
   void read_log();
   void tell_trouble();
+  void report_presence(const stream& x, bool opened);
+  void follow_presence(const subscription& who, bool on);
   void flush_later();
   void wake_early();
 
@@ -246,6 +278,7 @@ private:
   timer_wheel<stream> wheel_;
   std::unordered_map<uint64_t, connection_actor> actors_;
   std::unordered_map<uint64_t, stream*> streams_;
+  watched_topics watched_;
   std::string trouble_;
   std::string told_trouble_;
   uint64_t tell_trouble_at_tick_ = 0;

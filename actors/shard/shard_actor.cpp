@@ -45,6 +45,12 @@ public:
       [this](const caller_judge& x) { core_->dismiss(*x); },
       [this](trouble_atom, const std::string& why) { core_->note_trouble(why); },
       [this](const config_ptr& x) { core_->configure(x); },
+      [this](const presence_watch& x) {
+        if (x.on)
+          send(peers_->presence, core_->watch(x));
+        else
+          core_->unwatch(x);
+      },
     };
   }
 
@@ -77,24 +83,32 @@ public:
   }
 
   void read_page(page_request x, std::function<void(result<page>)> then) override {
-    ask<page>(next_reader(), std::move(x), std::move(then));
+    ask<page>(next_reader(), std::move(then), std::move(x));
   }
 
   void list_topics(topics_request x, std::function<void(result<topic_summaries>)> then) override {
-    ask<topic_summaries>(next_reader(), std::move(x), std::move(then));
+    ask<topic_summaries>(next_reader(), std::move(then), std::move(x));
   }
 
   void read_mailbox(mailbox_query x, std::function<void(result<mailbox_page>)> then) override {
-    ask<mailbox_page>(next_reader(), std::move(x), std::move(then));
+    ask<mailbox_page>(next_reader(), std::move(then), std::move(x));
+  }
+
+  void read_marks(marks_query x, std::function<void(result<mailbox_page>)> then) override {
+    ask<mailbox_page>(next_reader(), std::move(then), std::move(x));
+  }
+
+  void plan_erasure(erasure_order x, std::function<void(result<erasure_plan>)> then) override {
+    ask<erasure_plan>(next_reader(), std::move(then), std::move(x));
   }
 
   void change_mailbox(mailbox_order x, std::function<void(result<mailbox_outcome>)> then) override {
-    ask<mailbox_outcome>(peers_->mailroom, std::make_shared<const mailbox_order>(std::move(x)),
-                         std::move(then));
+    ask<mailbox_outcome>(peers_->mailroom, std::move(then),
+                         std::make_shared<const mailbox_order>(std::move(x)));
   }
 
   void look(view_request x, std::function<void(result<view_parts>)> then) override {
-    ask<view_parts>(peers_->views, std::move(x), std::move(then));
+    ask<view_parts>(peers_->views, std::move(then), std::move(x));
   }
 
   void dismiss(caller_judge may_stay) override {
@@ -112,28 +126,44 @@ public:
       .then([then](bool closed) { then(closed); }, [then](const caf::error&) { then(false); });
   }
 
+  void list_presence(presence_query x, std::function<void(result<presence_page>)> then) override {
+    ask<presence_page>(peers_->presence, std::move(then), std::move(x));
+  }
+
+  void follow_presence(presence_interest x) override {
+    send(peers_->presence, std::move(x));
+  }
+
+  void report_presence(presence_step x) override {
+    send(peers_->presence, std::move(x));
+  }
+
+  void hold_backup(std::function<void(result<backup_listing>)> then) override {
+    ask<backup_listing>(peers_->backups, std::move(then), caf::open_atom_v);
+  }
+
+  void read_backup(backup_piece x, std::function<void(result<std::string>)> then) override {
+    ask<std::string>(peers_->backups, std::move(then), std::move(x));
+  }
+
+  void end_backup(uint64_t id, std::function<void(result<bool>)> then) override {
+    ask<bool>(peers_->backups, std::move(then), caf::close_atom_v, id);
+  }
+
   void change_members(cluster::change_request x,
                       std::function<void(result<cluster::change_outcome>)> then) override {
-    ask_keeper<cluster::change_outcome>(
-      std::move(then), std::make_shared<const cluster::change_request>(std::move(x)));
+    ask<cluster::change_outcome>(peers_->keeper, std::move(then),
+                                 std::make_shared<const cluster::change_request>(std::move(x)));
   }
 
   void drain_node(bool on, std::function<void(result<std::vector<std::string>>)> then) override {
-    ask_keeper<std::vector<std::string>>(std::move(then), drain_atom_v, on);
+    ask<std::vector<std::string>>(peers_->keeper, std::move(then), drain_atom_v, on);
   }
 
 private:
-  /// Its timeouts are its own.
-  template <class Answer, class... Question>
-  void ask_keeper(std::function<void(result<Answer>)> then, Question... x) {
-    request(peers_->keeper, no_timeout, std::move(x)...)
-      .then([then](Answer& answer) { then(std::move(answer)); },
-            [then](const caf::error& err) { then(from_caf(err)); });
-  }
-
-  template <class Answer, class Actor, class Question>
-  void ask(const Actor& whom, Question x, std::function<void(result<Answer>)> then) {
-    request(whom, no_timeout, std::move(x))
+  template <class Answer, class Actor, class... Question>
+  void ask(const Actor& whom, std::function<void(result<Answer>)> then, Question... x) {
+    request(whom, no_timeout, std::move(x)...)
       .then([then](Answer& answer) { then(std::move(answer)); },
             [then](const caf::error& err) { then(from_caf(err)); });
   }

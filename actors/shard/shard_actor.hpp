@@ -17,6 +17,8 @@ struct shard_peers {
   std::vector<shard_actor> shards;   ///< all, in the order of their index
   mailroom_actor mailroom;
   views_actor views;
+  backup_actor backups;
+  presence_actor presence;
   cluster_keeper keeper; ///< none: the node is alone
 };
 

@@ -119,6 +119,12 @@ public:
     return pending_.events != 0;
   }
 
+  /// Only if there is something pending.
+  const record& first_pending() const noexcept {
+    auto& run = pending_.runs.front();
+    return run.batch->records()[run.first];
+  }
+
   /// Delivers what was collected to everyone who is live.
   /// @param tick now, in ticks of the shard's wheel
   /// @param head position of the last record that was collected or passed over

@@ -2,6 +2,7 @@
 
 #include "actors/mailbox/mailbox_event.hpp"
 #include "actors/topic/topic_policy.hpp"
+#include "tidings/erasure.hpp"
 
 #include <algorithm>
 #include <string_view>
@@ -24,8 +25,9 @@ void commit_group::add(publish_ptr x, int64_t now_ms) {
   for (auto& item : items)
     refuse_what_cannot_be(item);
   if (!x->atomic) {
+    auto is_new = is_new_import(*x);
     for (auto& item : items)
-      if (!item.outcome.refused && check_key(item, now_ms))
+      if (!item.outcome.refused && check_key(item, now_ms, is_new))
         enlist(item, now_ms);
     return;
   }
@@ -49,6 +51,8 @@ void commit_group::add(publish_ptr x, int64_t now_ms) {
 void commit_group::refuse_what_cannot_be(publish_item& x) const {
   if (x.outcome.refused)
     return;
+  if (x.what.imported)
+    leave_out_erased(x);
   if (gate_ && !gate_->joined) {
     x.outcome.refused = failure{errc::starting, "this node is still learning from the others what "
                                                 "it has missed"};
@@ -61,8 +65,41 @@ void commit_group::refuse_what_cannot_be(publish_item& x) const {
   }
 }
 
+/// An import does not bring back what has been erased.
+void commit_group::leave_out_erased(publish_item& x) const {
+  auto keeper = dynamic_cast<const erasure_keeper*>(&store_);
+  auto erased = keeper ? keeper->erased_topics(x.what.content, x.what.key, x.what.imported->time_ms)
+                       : uint32_t{0};
+  if (erased == 0)
+    return;
+  std::vector<std::string> topics;
+  std::vector<topic_retention> retention;
+  for (size_t i = 0; i < x.what.content.topics.size(); ++i) {
+    if ((erased >> i) & 1)
+      continue;
+    topics.push_back(std::move(x.what.content.topics[i]));
+    if (!x.retention.empty())
+      retention.push_back(x.retention[i]);
+  }
+  if (topics.empty())
+    x.outcome.refused = failure{errc::erased, "this has been erased here since it was published"};
+  x.what.content.topics = std::move(topics);
+  x.retention = std::move(retention);
+}
+
+/// Whether the store has none of these events of another broker: asked once, not for each of them.
+bool commit_group::is_new_import(const publish_request& x) const {
+  auto is_imported = [](auto& item) { return item.what.imported.has_value(); };
+  if (x.items.empty() || !std::all_of(x.items.begin(), x.items.end(), is_imported))
+    return false;
+  auto [first, last] = std::minmax_element(
+    x.items.begin(), x.items.end(), [](auto& a, auto& b) { return a.what.key < b.what.key; });
+  return store_.is_free(first->what.key, last->what.key);
+}
+
+/// @param is_new whether the store is known not to have its key
 /// @returns whether the item is to be stored: it has no key, or one that is new
-bool commit_group::check_key(publish_item& x, int64_t now_ms) {
+bool commit_group::check_key(publish_item& x, int64_t now_ms, bool is_new) {
   auto& key = x.what.key;
   if (key.empty())
     return true;
@@ -83,6 +120,8 @@ bool commit_group::check_key(publish_item& x, int64_t now_ms) {
     }
     return false;
   }
+  if (is_new)
+    return true;
   auto known = store_.find_key(key, now_ms);
   if (!known) {
     x.outcome.refused = known.error();
@@ -125,6 +164,8 @@ void commit_group::enlist(publish_item& x, int64_t now_ms) {
   log_entry entry;
   entry.content.content = std::move(x.what.content);
   entry.content.content.ephemeral = x.ephemeral;
+  if (x.what.imported)
+    entry.content.time_ms = x.what.imported->time_ms;
   entry.key = x.what.key;
   entry.fingerprint = x.what.fingerprint;
   entry.retention = std::move(x.retention);
@@ -211,6 +252,7 @@ commit_group::outcome commit_group::commit() {
     if (!stored.content.ephemeral) {
       outcome.origin = stored.origin;
       outcome.level = level;
+      ++result.stored;
     }
   }
   if (sync_)
@@ -229,8 +271,8 @@ commit_group::outcome commit_group::commit() {
         x.content.content.topics.clear(); // it came too late: nobody is sent it
       records.push_back(std::move(x.content));
     }
-    result.batch =
-      std::make_shared<committed_batch>(std::move(begin), store_.is_member(), std::move(records));
+    result.batch = std::make_shared<committed_batch>(std::move(begin), store_.is_member(),
+                                                     std::move(records), oldest_request());
   }
   if (!result.broken)
     for (auto& x : works_)
@@ -246,6 +288,16 @@ commit_group::outcome commit_group::commit() {
   bytes_ = 0;
   sync_ = false;
   return result;
+}
+
+/// When the first of them came; unset: none of this node's clients.
+std::chrono::steady_clock::time_point commit_group::oldest_request() const {
+  constexpr std::chrono::steady_clock::time_point never{};
+  auto oldest = never;
+  for (auto& x : requests_)
+    if (x->since != never && (oldest == never || x->since < oldest))
+      oldest = x->since;
+  return oldest;
 }
 
 /// The first may have been stored at a lower level: what it is now has been decided by the sync.

@@ -4,6 +4,7 @@
 #include "actors/messages.hpp"
 #include "tidings/event_store.hpp"
 
+#include <chrono>
 #include <functional>
 #include <unordered_map>
 #include <vector>
@@ -49,6 +50,7 @@ public:
   struct outcome {
     batch_ptr batch;                   ///< to deliver; nullptr: nothing
     std::vector<publish_ptr> answered; ///< all requests of the group
+    size_t stored = 0;                 ///< events of these requests that are in the log now
     bool synced = false;
     bool has_ephemeral = false; ///< events of this node in the batch that are not stored
     std::vector<uint64_t> done; ///< tickets of works whose records are stored now
@@ -71,10 +73,13 @@ private:
   };
 
   void refuse_what_cannot_be(publish_item& x) const;
-  bool check_key(publish_item& x, int64_t now_ms);
+  void leave_out_erased(publish_item& x) const;
+  bool is_new_import(const publish_request& x) const;
+  bool check_key(publish_item& x, int64_t now_ms, bool is_new = false);
   failure conflict() const;
   void enlist(publish_item& x, int64_t now_ms);
   void settle_repeat(publish_item& x, const status& broken);
+  std::chrono::steady_clock::time_point oldest_request() const;
   void refuse_works();
   void refuse_all(const failure& why);
   void refuse_unless(const failure& why, const std::function<bool(const log_entry&)>& stays);

@@ -1,17 +1,16 @@
 #include "actors/storage/log_reader.hpp"
 
 #include "actors/connection/stream_profile.hpp"
+#include "tidings/chunk_coding.hpp"
 #include "tidings/retirement.hpp"
 
 #include <algorithm>
-#include <cstdio>
 
 namespace tidings {
 
 namespace {
 
 constexpr size_t gap_topics_max = 100;
-constexpr size_t chunk_head_bytes = 10; // eight digits, CR, LF
 
 /// Everything missing between two events that are sent, as one notice.
 class gap_collector {
@@ -255,9 +254,7 @@ result<replay_chunk> log_reader::replay(const replay_request& x, int64_t now_ms)
     start->quiet = x.quiet;
   chunk.after = start->after;
   chunk.bytes.reserve(x.bytes_max + 1024);
-  if (x.chunked)
-    chunk.bytes.append(chunk_head_bytes, '0');
-  auto head = chunk.bytes.size();
+  auto begun = x.chunked ? chunk_coding::begin(chunk.bytes) : 0;
   auto seen = first ? start->seen : x.seen;
   if (first)
     chunk.after_id = start->from.empty() ? store_.cursor_at(start->after).to_string() : start->from;
@@ -287,17 +284,8 @@ result<replay_chunk> log_reader::replay(const replay_request& x, int64_t now_ms)
   chunk.quiet = writer.quiet();
   if (seen && !retired_nodes(store_)->covers(store_.cursor_at(chunk.covered), *seen))
     chunk.seen = std::move(seen);
-  if (x.chunked) {
-    if (chunk.bytes.size() == head) {
-      chunk.bytes.clear();
-    } else {
-      char digits[chunk_head_bytes + 1];
-      std::snprintf(digits, sizeof digits, "%08x\r\n",
-                    static_cast<uint32_t>(chunk.bytes.size() - head));
-      chunk.bytes.replace(0, chunk_head_bytes, digits, chunk_head_bytes);
-      chunk.bytes += "\r\n";
-    }
-  }
+  if (x.chunked)
+    chunk_coding::end(chunk.bytes, begun);
   return chunk;
 }
 
@@ -315,6 +303,7 @@ result<page> log_reader::read_page(const page_request& x, int64_t now_ms) const 
   what.after = since->after;
   what.until = store_.last();
   what.reverse = x.reverse;
+  what.only_holders = x.only_holders;
   what.hide_dismissed_of = x.mailbox_of;
   what.now_ms = now_ms;
   if (x.until) {

@@ -3,10 +3,11 @@
 #include "actors/caf_failure.hpp"
 #include "actors/mailbox/mailbox_reader.hpp"
 #include "actors/runtime/indispensable.hpp"
+#include "actors/storage/erasure_planning.hpp"
 #include "actors/storage/log_reader.hpp"
+#include "logging/logger.hpp"
 
 #include <caf/all.hpp>
-#include <spdlog/spdlog.h>
 
 #include <exception>
 #include <memory>
@@ -39,7 +40,7 @@ auto guarded(F f) -> decltype(f()) {
   try {
     return f();
   } catch (const std::exception& x) {
-    spdlog::error("a reader failed err=\"{}\"", x.what());
+    logger::error("a reader failed err=\"{}\"", x.what());
     return to_caf({errc::internal_error, "the log could not be read"});
   }
 }
@@ -54,11 +55,17 @@ reader_actor::behavior_type reader(reader_actor::stateful_pointer<reader_state> 
     [=](const mailbox_query& x) {
       return guarded([&] { return answer(mailbox_reader{*store}.read_page(x, now_ms())); });
     },
+    [=](const marks_query& x) {
+      return guarded([&] { return answer(mailbox_reader{*store}.read_marks(x)); });
+    },
     [=](const mailbox_lookup& x) {
       return guarded([&] { return answer_shared(mailbox_reader{*store}.look_up(x, now_ms())); });
     },
     [=](const page_request& x) {
       return guarded([&] { return answer(log_reader{*store}.read_page(x, now_ms())); });
+    },
+    [=](const erasure_order& x) {
+      return guarded([&] { return answer(plan_erasure(*store, x, now_ms())); });
     },
     [=](const topics_request& x) {
       return guarded([&] { return answer(store->topics(x.after, x.prefix, x.limit, now_ms())); });

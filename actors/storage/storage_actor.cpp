@@ -61,6 +61,7 @@ public:
         if (!may_wait(caf::tick_atom_v))
           return;
         sync();
+        confirm_erasures();
         self_->delayed_send(storage_actor{self_}, sync_interval, caf::tick_atom_v);
       },
       [this](caf::flush_atom) {
@@ -248,6 +249,8 @@ private:
     auto end = std::chrono::steady_clock::now();
     if (end - begin >= slow_commit)
       quick_again_ = end + pause_after_slow_commit;
+    if (outcome.stored != 0)
+      env_.stats->publish_store.add(end - begin, outcome.stored);
     add(env_.stats->commits);
     add(env_.stats->commit_microseconds,
         static_cast<uint64_t>(
@@ -273,6 +276,8 @@ private:
       give_up(*outcome.broken);
     else if (listener_)
       report(outcome);
+    if (outcome.batch && has_erasure(outcome.batch->records()))
+      trim_later();
     if (listener_ && outcome.has_ephemeral)
       self_->send(listener_, deliver_atom_v, outcome.batch);
   }
@@ -308,6 +313,19 @@ private:
     i->second.deliver(x);
     askers_.erase(i);
     return true;
+  }
+
+  /// Until the log says it: an answer that nobody waits for may be a refusal.
+  void confirm_erasures() {
+    auto done = broken_ || !env_.erased ? std::nullopt : env_.erased();
+    if (!done)
+      return;
+    auto request = std::make_shared<publish_request>();
+    auto& item = request->items.emplace_back();
+    item.ephemeral = false;
+    item.level = durability::fsync;
+    item.what = std::move(*done);
+    gather(request);
   }
 
   void trim_later() {
@@ -356,7 +374,7 @@ private:
   // Requests that came from actors, by the request: it is in the group for as long.
   std::unordered_map<const publish_request*, caf::typed_response_promise<publish_ptr>> askers_;
   status broken_;
-  bool is_trimmed_ = true; // nothing is stored that the configuration would not keep
+  bool is_trimmed_ = true; // nothing is stored that the configuration would not keep, or is erased
   std::chrono::steady_clock::time_point trim_again_;
   std::chrono::steady_clock::time_point quick_again_;
   bool dirty_ = false;       // something was appended that is not on disk

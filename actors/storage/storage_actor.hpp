@@ -8,6 +8,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <vector>
 
 namespace tidings {
@@ -26,9 +27,12 @@ struct storage_environment {
   /// another node has accepted. May be empty.
   std::function<void(const record&)> on_received;
 
-  /// Brings some of what is stored under the bounds of a configuration; whether there is more to
-  /// do. May be empty.
+  /// Takes some of what has been erased out of the log, and brings some of what is stored under the
+  /// bounds of a configuration; whether there is more to do. May be empty.
   std::function<result<bool>(const config&)> trim;
+
+  /// What to publish because this node is done with erasures; nullopt: nothing. May be empty.
+  std::function<std::optional<publication>()> erased;
 
   /// Called once, on the storage thread, when the store failed and nothing can be published any
   /// more.

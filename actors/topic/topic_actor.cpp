@@ -57,6 +57,7 @@ private:
     answer->shard = x.shard;
     answer->listener = x.listener;
     answer->ticket = x.ticket;
+    answer->since = x.since;
     for (auto& item : x.items) {
       auto& to = answer->items.emplace_back();
       to.topic = item.topic;

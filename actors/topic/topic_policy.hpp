@@ -2,6 +2,7 @@
 
 #include "actors/messages.hpp"
 #include "actors/topic/rate_limit.hpp"
+#include "tidings/topic_rules.hpp"
 
 #include <string>
 
@@ -27,14 +28,10 @@ private:
   durability level_ = durability::none; // of who names none
   durability least_level_ = durability::none;
   topic_retention retention_;
-  uint64_t items_max_ = 0; // of a mailbox, if the topic is a user's or everyone's; 0: it is not
   bool ephemeral_ = false;
   uint32_t rate_per_second_ = 0;
   rate_limit rate_{0};
 };
-
-/// What is kept of a topic.
-topic_retention retention_of(const std::string& topic, const config& cfg);
 
 /// Another number whenever another amount may be kept of some topic.
 uint64_t mark_of_retention(const config& cfg);

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/messages.hpp"
+#include "actors/views/delivery.hpp"
 #include "tidings/connection_name.hpp"
 
 #include <caf/allowed_unsafe_message_type.hpp>
@@ -24,8 +25,14 @@ struct close_order {
   uint64_t id = 0;
 };
 
+/// What became of an event for a user.
+struct delivery_query {
+  std::string event; ///< see find_event
+  std::string user;
+};
+
 /// What can be asked of a node.
-using view_question = std::variant<numbers_query, connection_query, close_order>;
+using view_question = std::variant<numbers_query, connection_query, close_order, delivery_query>;
 
 /// What a node has counted since its start, and what it holds now.
 struct node_numbers {
@@ -41,7 +48,7 @@ struct node_numbers {
 
 /// What a node answers, in the order of the questions; a close_order: whether there was such a
 /// stream.
-using view_answer = std::variant<node_numbers, connection_page, bool>;
+using view_answer = std::variant<node_numbers, connection_page, bool, delivery_report>;
 
 /// What became of a question to a member.
 enum class member_state : uint8_t {

@@ -37,7 +37,9 @@ json to_json(const connection_info& x, size_t names_bytes_max) {
           {"cursor", x.cursor},
           {"events", x.events},
           {"bytes", x.bytes},
-          {"dropped", x.dropped}};
+          {"dropped", x.dropped},
+          {"ended", x.ended_ms},
+          {"reason", x.reason}};
 }
 
 /// Throws json::exception.
@@ -55,6 +57,31 @@ connection_info to_connection(const json& x) {
   y.events = x.at("events").get<uint64_t>();
   y.bytes = x.at("bytes").get<uint64_t>();
   y.dropped = x.at("dropped").get<uint64_t>();
+  y.ended_ms = x.value("ended", int64_t{0}); // older members do not say
+  y.reason = x.value("reason", "");
+  return y;
+}
+
+json to_json(const event_trace& x) {
+  json y{{"id", x.id}, {"time", x.time_ms}, {"topics", x.topics}};
+  if (x.gone) {
+    y["gone"] = to_string(*x.gone);
+    y["gone_at"] = x.gone_ms;
+  }
+  return y;
+}
+
+/// Throws json::exception.
+event_trace to_trace(const json& x) {
+  event_trace y;
+  y.id = x.at("id").get<std::string>();
+  y.time_ms = x.at("time").get<int64_t>();
+  y.topics = x.at("topics").get<std::vector<std::string>>();
+  if (x.contains("gone")) {
+    auto evicted = x.at("gone").get<std::string>() == to_string(gap_reason::evicted);
+    y.gone = evicted ? gap_reason::evicted : gap_reason::expired;
+    y.gone_ms = x.at("gone_at").get<int64_t>();
+  }
   return y;
 }
 
@@ -64,7 +91,8 @@ struct question_writer {
   }
 
   json operator()(const connection_query& x) const {
-    return {{"ask", "connections"},
+    // A member that knows nothing of streams that are over must not list others for them.
+    return {{"ask", x.ended ? "ended" : "connections"},
             {"after", x.after},
             {"limit", x.limit},
             {"topic", x.topic},
@@ -73,6 +101,10 @@ struct question_writer {
 
   json operator()(const close_order& x) const {
     return {{"ask", "close"}, {"id", x.id}};
+  }
+
+  json operator()(const delivery_query& x) const {
+    return {{"ask", "delivery"}, {"event", x.event}, {"user", x.user}};
   }
 };
 
@@ -105,6 +137,17 @@ struct answer_writer {
   std::string operator()(bool x) const {
     return dump({{"closed", x}});
   }
+
+  std::string operator()(const delivery_report& x) const {
+    json y{{"event", to_json(x.event)},
+           {"outcome", to_string(x.outcome)},
+           {"behind", x.behind},
+           {"forgotten", x.forgotten_ms},
+           {"certain", x.is_certain}};
+    if (x.stream)
+      y["stream"] = to_json(*x.stream, bytes_max / 8);
+    return dump(y);
+  }
 };
 
 /// Reads the answer to the question that it is called with. Throws json::exception.
@@ -132,6 +175,19 @@ struct answer_reader {
   view_answer operator()(const close_order&) const {
     return in.at("closed").get<bool>();
   }
+
+  view_answer operator()(const delivery_query&) const {
+    delivery_report x;
+    x.event = to_trace(in.at("event"));
+    x.outcome = parse_delivery_outcome(in.at("outcome").get<std::string>())
+                  .value_or(delivery_outcome::unknown);
+    x.behind = in.at("behind").get<uint64_t>();
+    x.forgotten_ms = in.at("forgotten").get<int64_t>();
+    x.is_certain = in.at("certain").get<bool>();
+    if (x.outcome > delivery_outcome::not_subscribed || in.contains("stream"))
+      x.stream = to_connection(in.at("stream"));
+    return x;
+  }
 };
 
 } // namespace
@@ -148,9 +204,12 @@ std::optional<view_question> decode_question(std::string_view body) {
       return numbers_query{};
     if (what == "close")
       return close_order{in.at("id").get<uint64_t>()};
-    if (what != "connections")
+    if (what == "delivery")
+      return delivery_query{in.at("event").get<std::string>(), in.at("user").get<std::string>()};
+    if (what != "connections" && what != "ended")
       return std::nullopt;
     connection_query x;
+    x.ended = what == "ended";
     x.after = in.at("after").get<uint64_t>();
     x.limit = in.at("limit").get<size_t>();
     x.topic = in.at("topic").get<std::string>();

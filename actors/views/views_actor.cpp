@@ -2,6 +2,7 @@
 
 #include "actors/runtime/indispensable.hpp"
 #include "actors/shard/stream_id.hpp"
+#include "actors/views/event_search.hpp"
 #include "actors/views/node_numbers.hpp"
 #include "actors/views/view_codec.hpp"
 #include "actors/views/view_merge.hpp"
@@ -10,24 +11,10 @@
 
 #include <algorithm>
 #include <functional>
+#include <iterator>
+#include <limits>
 
 namespace tidings {
-
-const char* to_string(member_state x) noexcept {
-  switch (x) {
-    case member_state::ok:
-      return "ok";
-    case member_state::unreachable:
-      return "unreachable";
-    case member_state::timeout:
-      return "timeout";
-    case member_state::overloaded:
-      return "overloaded";
-    case member_state::unreadable:
-      return "unreadable";
-  }
-  return "unknown";
-}
 
 namespace {
 
@@ -150,18 +137,45 @@ private:
   }
 
   void look_for(const connection_query& x, continuation then) {
+    list(x, [this, then = std::move(then)](connection_page page) {
+      for (auto& one : page.found)
+        one.cursor = env_.store->cursor_at(one.position).to_string();
+      then(std::move(page));
+    });
+  }
+
+  void look_for(const delivery_query& x, continuation then) {
+    connection_query streams;
+    streams.user = x.user;
+    streams.limit = std::numeric_limits<size_t>::max();
+    auto finish = [this, event = x.event, then = std::move(then), streams](connection_page open) {
+      auto over = streams;
+      over.ended = true;
+      auto all = std::move(open.found);
+      auto ended = env_.ended->list(over).found;
+      std::move(ended.begin(), ended.end(), std::back_inserter(all));
+      // What is not listed any more by now is forgotten.
+      auto report = report_delivery(find_event(*env_.store, event, env_.clock->wall_ms()), all,
+                                    env_.ended->forgotten());
+      if (report.stream)
+        report.stream->cursor = env_.store->cursor_at(report.stream->position).to_string();
+      then(std::move(report));
+    };
+    list(streams, std::move(finish));
+  }
+
+  /// Streams of this node, without their cursors.
+  void list(const connection_query& x, std::function<void(connection_page)> then) {
+    if (x.ended)
+      return then(env_.ended->list(x));
     struct pages {
       std::vector<connection_page> found;
       size_t awaited;
     };
     auto all = std::make_shared<pages>(pages{{}, env_.shards.size()});
-    auto finish = [this, all, x, then = std::move(then)] {
-      if (--all->awaited != 0)
-        return;
-      auto page = merge_pages(std::move(all->found), x);
-      for (auto& one : page.found)
-        one.cursor = env_.store->cursor_at(one.position).to_string();
-      then(std::move(page));
+    auto finish = [all, x, then = std::move(then)] {
+      if (--all->awaited == 0)
+        then(merge_pages(std::move(all->found), x));
     };
     for (auto& shard : env_.shards)
       self_->request(shard, shard_timeout, x)

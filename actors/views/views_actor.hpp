@@ -2,6 +2,7 @@
 
 #include "actors/cluster/cluster_board.hpp"
 #include "actors/handles.hpp"
+#include "actors/shard/ended_streams.hpp"
 #include "tidings/clock.hpp"
 
 #include <caf/fwd.hpp>
@@ -20,6 +21,7 @@ struct views_environment {
   std::vector<shard_actor> shards;
   std::shared_ptr<const event_store> store;
   std::shared_ptr<const statistics> stats;
+  std::shared_ptr<const ended_streams> ended = std::make_shared<ended_streams>();
   std::shared_ptr<const cluster_board> board; ///< says who the members are; nullptr: alone
   const clock_source* clock = nullptr;        ///< outlives the actor
 };

@@ -1,7 +1,12 @@
 // What a request costs before and after its handler: rules, target, answer.
 
+#include "http/request.hpp"
+
+#include "http/request_counts.hpp"
+#include "http/request_id.hpp"
 #include "http/request_rules.hpp"
 #include "http/response.hpp"
+#include "http/route_pattern.hpp"
 #include "http/target.hpp"
 #include "measure.hpp"
 
@@ -45,4 +50,18 @@ int main() {
     http::append_response(out, answer, "Sun, 06 Nov 1994 08:49:37 GMT", true, false);
     bench::keep(out);
   });
+  http::request_reader reader;
+  if (reader.read_head(curl))
+    return 1;
+  auto& asked = reader.content();
+  const config settings;
+  http::request_counts counts;
+  duration_counts took;
+  auto begin = std::chrono::steady_clock::now();
+  bench::measure("given_request_id", 200'000, [&] { bench::keep(http::given_request_id(asked)); });
+  bench::measure("count an answer", 200'000, [&] {
+    counts.add(http::find_route_pattern(asked.raw_path, settings), asked.method, 201);
+  });
+  bench::measure("time an answer", 200'000,
+                 [&] { took.add(std::chrono::steady_clock::now() - begin); });
 }

@@ -61,11 +61,16 @@ class Server:
     def command_nchan(self, bench, settings, data):
         self.configure("nchan.conf", "nginx.conf", {
             "MODULES": nginx_modules(),
-            # As root nginx drops to a user who may not reach our folder.
-            "USER": "user root;" if os.geteuid() == 0 else "",
+            "USER": user_of_nginx(),
             "BUFFER": 1000,
             "HEARTBEAT": self.heartbeat,
         })
+        return ["nginx", "-p", f"{self.folder}/", "-e", "error.log", "-c", "nginx.conf"]
+
+    def command_http2_proxy(self, bench, settings, data):
+        broker, certificate, key = settings
+        self.configure("http2-proxy.conf", "nginx.conf",
+                       {"USER": user_of_nginx(), "BROKER": broker, "CERTIFICATE": certificate, "KEY": key})
         return ["nginx", "-p", f"{self.folder}/", "-e", "error.log", "-c", "nginx.conf"]
 
     def command_centrifugo(self, bench, settings, data):
@@ -87,7 +92,7 @@ class Server:
         while True:
             if self.process.poll() is not None:
                 sys.exit(f"{self.kind} ended at its start:\n{self.log.read_text()}")
-            if self.kind == "floor":
+            if self.kind in ("floor", "http2_proxy"):
                 with socket.socket() as s:
                     if s.connect_ex(("127.0.0.1", self.port)) == 0:
                         break
@@ -99,7 +104,7 @@ class Server:
         self.ready_seconds = time.monotonic() - self.started
 
     def pids(self):
-        if self.kind != "nchan":
+        if self.kind not in ("nchan", "http2_proxy"):
             return str(self.process.pid)
         # The master sleeps; the worker is what serves.
         pid = self.process.pid
@@ -119,6 +124,11 @@ class Server:
     def remove(self):
         self.stop()
         shutil.rmtree(self.folder, ignore_errors=True)
+
+
+def user_of_nginx():
+    """As root it drops to a user who may not reach our folder."""
+    return "user root;" if os.geteuid() == 0 else ""
 
 
 def nginx_modules():

@@ -54,8 +54,10 @@ int command::run() {
 
 std::vector<command_ptr> make_commands(CLI::App& under) {
   std::vector<command_ptr> all;
-  for (auto make : {make_publish_command, make_subscribe_command, make_topics_command,
-                    make_connections_command, make_mailbox_command, make_revoke_command})
+  for (auto make :
+       {make_publish_command, make_subscribe_command, make_export_command, make_import_command,
+        make_topics_command, make_connections_command, make_why_command, make_mailbox_command,
+        make_revoke_command, make_erase_command})
     all.push_back(make(under));
   return all;
 }

@@ -54,10 +54,14 @@ using command_ptr = std::unique_ptr<command>;
 
 command_ptr make_publish_command(CLI::App& under);
 command_ptr make_subscribe_command(CLI::App& under);
+command_ptr make_export_command(CLI::App& under);
+command_ptr make_import_command(CLI::App& under);
 command_ptr make_topics_command(CLI::App& under);
 command_ptr make_connections_command(CLI::App& under);
+command_ptr make_why_command(CLI::App& under);
 command_ptr make_mailbox_command(CLI::App& under);
 command_ptr make_revoke_command(CLI::App& under);
+command_ptr make_erase_command(CLI::App& under);
 
 /// All of them.
 std::vector<command_ptr> make_commands(CLI::App& under);

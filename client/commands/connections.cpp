@@ -10,9 +10,11 @@ public:
     : list_command(under, "connections", "List the open streams", R"(  tidings connections
   tidings connections --topic order:17
   tidings connections --user 42 --json
+  tidings connections --user 42 --ended           # why they are gone
 )") {
     app().add_option("--topic", topic_, "only streams that get what is published to it");
     app().add_option("--user", user_, "only streams of this user");
+    app().add_flag("--ended", ended_, "the last streams that ended, the newest first");
   }
 
 private:
@@ -22,21 +24,20 @@ private:
       target += "&topic=" + percent_encode(topic_);
     if (!user_.empty())
       target += "&of=" + percent_encode(user_);
-    return {std::move(target),
-            "connections",
-            {{"id", "id"},
-             {"address", "address"},
-             {"user", "user"},
-             {"state", "state"},
-             {"since", "since"},
-             {"events", "events"},
-             {"dropped", "dropped"},
-             {"topics", "topics"}},
-            "after"};
+    std::vector<listing::column> columns{
+      {"id", "id"},       {"address", "address"}, {"user", "user"},       {"state", "state"},
+      {"since", "since"}, {"events", "events"},   {"dropped", "dropped"}, {"topics", "topics"}};
+    if (ended_) {
+      target += "&state=ended";
+      columns[3] = {"reason", "reason"};
+      columns.insert(columns.begin() + 4, listing::column{"ended", "ended"});
+    }
+    return {std::move(target), "connections", std::move(columns), "after"};
   }
 
   std::string topic_;
   std::string user_;
+  bool ended_ = false;
 };
 
 } // namespace

@@ -1,4 +1,5 @@
 #include "client/commands/command.hpp"
+#include "client/event_progress.hpp"
 #include "client/event_writer.hpp"
 #include "client/json_text.hpp"
 #include "client/line_reader.hpp"
@@ -23,11 +24,6 @@ std::string random_key() {
   std::random_device source;
   auto half = [&source] { return uint64_t{source()} << 32 | source(); };
   return "tidings-" + to_hex(half()) + to_hex(half());
-}
-
-/// Overwrites itself while it grows.
-void show_progress(uint64_t published) {
-  std::cerr << '\r' << published << " events published" << std::flush;
 }
 
 class publish_command : public command {
@@ -91,29 +87,31 @@ private:
   }
 
   status publish_lines(http_client& http) {
-    auto watched = ::isatty(STDERR_FILENO) != 0;
+    event_progress progress{"published"};
     line_reader input{STDIN_FILENO, data_bytes_max};
-    line_upload upload{http, event_writer{form_}, key_.empty() ? random_key() : key_,
-                       [](uint64_t line, const std::string& why) {
-                         std::cerr << "tidings: line " << line << ": " << why << '\n';
-                       }};
-    for (;;) {
+    const event_writer writer{form_};
+    auto key = key_.empty() ? random_key() : key_;
+    line_upload upload{http, "/events", tell_refused_line};
+    for (uint64_t number = 1;; ++number) {
       auto line = input.next();
       if (!line)
         return line.error();
-      if (*line)
-        upload.add(**line);
+      if (*line) {
+        auto event = writer.write(**line, key + '-' + std::to_string(number));
+        if (event)
+          upload.add(number, *std::move(event));
+        else
+          upload.refuse(number, event.error().detail);
+      }
       if (*line && !upload.is_full() && !input.would_wait())
         continue;
       if (auto why = upload.send())
         return why;
-      if (watched)
-        show_progress(upload.published());
+      progress.show(upload.published());
       if (!*line)
         break;
     }
-    if (watched)
-      std::cerr << '\n';
+    progress.end();
     refused_ = upload.refused();
     if (refused_ != 0)
       std::cerr << "tidings: refused lines: " << refused_ << ", published: " << upload.published()

@@ -18,13 +18,13 @@ from publisher import Publisher
 from store import Store
 from tokens import Signer
 
-PAGE = pathlib.Path(__file__).resolve().parent / "page"
+HERE = pathlib.Path(__file__).resolve().parent
 FILES = {
-    "/": ("index.html", "text/html"),
-    "/sign-in": ("sign-in.html", "text/html"),
-    "/dashboard.css": ("dashboard.css", "text/css"),
-    "/dashboard.js": ("dashboard.js", "text/javascript"),
-    "/live.js": ("live.js", "text/javascript"),
+    "/": ("page/index.html", "text/html"),
+    "/sign-in": ("page/sign-in.html", "text/html"),
+    "/dashboard.css": ("page/dashboard.css", "text/css"),
+    "/dashboard.js": ("page/dashboard.js", "text/javascript"),
+    "/tidings.js": ("../../web/tidings.js", "text/javascript"),  # the broker has it too, but may be away
 }
 COOKIE = "tidings"  # where the broker looks for a token: its setting auth.cookie
 SIGN_IN_SECONDS = 12 * 3600
@@ -83,7 +83,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         elif self.path in FILES:
             self.send_file(*FILES[self.path])
         elif self.path == "/session":
-            self.send_json(200, {"user": self.signed_in(), "stream": f"{self.server.broker}/events/stream"})
+            self.send_json(200, {"user": self.signed_in(), "broker": self.server.broker})
         elif self.path == "/activities":
             self.send_json(200, self.server.store.activities(self.signed_in()))
         else:
@@ -175,7 +175,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.send(status, "application/json", json.dumps(value).encode())
 
     def send_file(self, name, media_type):
-        self.send(200, media_type, (PAGE / name).read_bytes())
+        self.send(200, media_type, (HERE / name).read_bytes())
 
     def redirect(self, target, cookie=None):
         headers = [("Location", target)]

@@ -12,7 +12,7 @@ namespace tidings::http {
 namespace {
 
 result<view_request> parse_listing(const request& x, const std::string& self) {
-  if (auto why = x.query.check_names({"limit", "after", "topic", "of", "scope"}))
+  if (auto why = x.query.check_names({"limit", "after", "topic", "of", "scope", "state"}))
     return *why;
   connection_query query;
   auto limit = parse_list_limit(x, 0);
@@ -24,6 +24,10 @@ result<view_request> parse_listing(const request& x, const std::string& self) {
     if (auto why = validate_topic(query.topic))
       return *why;
   query.user = x.query.first("of").value_or("");
+  auto state = x.query.first("state").value_or("open");
+  if (state != "open" && state != "ended")
+    return failure{errc::invalid_parameter, "state: `open` or `ended`"};
+  query.ended = state == "ended";
   view_request y;
   y.what = std::move(query);
   if (auto text = x.query.first("after")) {
@@ -47,34 +51,6 @@ void append_names(std::string& out, std::string_view names) {
     names.remove_prefix(at + 1);
   }
   append_json_string(out, names);
-}
-
-void append_connection(std::string& out, const std::string& member, const connection_info& x) {
-  out += "{\"id\":\"" + connection_name{member, x.id}.to_string() + "\",\"address\":";
-  append_json_string(out, x.address);
-  if (!member.empty()) {
-    out += ",\"member\":";
-    append_json_string(out, member);
-  }
-  if (!x.user.empty()) {
-    out += ",\"user\":";
-    append_json_string(out, x.user);
-  }
-  out += ",\"topics\":[";
-  append_names(out, x.topics);
-  if (!x.types.empty()) {
-    out += "],\"types\":[";
-    append_names(out, x.types);
-  }
-  out += ']';
-  if (x.truncated)
-    out += ",\"truncated\":true";
-  out += ",\"since\":\"" + format_rfc3339(x.since_ms) + "\",\"state\":";
-  append_json_string(out, x.state);
-  out += ",\"position\":";
-  append_json_string(out, x.cursor);
-  out += ",\"events\":" + std::to_string(x.events) + ",\"bytes\":" + std::to_string(x.bytes)
-         + ",\"dropped\":" + std::to_string(x.dropped) + '}';
 }
 
 class connection_listing : public asking {
@@ -153,6 +129,39 @@ private:
 };
 
 } // namespace
+
+void append_connection(std::string& out, const std::string& member, const connection_info& x) {
+  out += "{\"id\":\"" + connection_name{member, x.id}.to_string() + "\",\"address\":";
+  append_json_string(out, x.address);
+  if (!member.empty()) {
+    out += ",\"member\":";
+    append_json_string(out, member);
+  }
+  if (!x.user.empty()) {
+    out += ",\"user\":";
+    append_json_string(out, x.user);
+  }
+  out += ",\"topics\":[";
+  append_names(out, x.topics);
+  if (!x.types.empty()) {
+    out += "],\"types\":[";
+    append_names(out, x.types);
+  }
+  out += ']';
+  if (x.truncated)
+    out += ",\"truncated\":true";
+  out += ",\"since\":\"" + format_rfc3339(x.since_ms) + '"';
+  if (x.ended_ms != 0) {
+    out += ",\"ended\":\"" + format_rfc3339(x.ended_ms) + "\",\"reason\":";
+    append_json_string(out, x.reason);
+  }
+  out += ",\"state\":";
+  append_json_string(out, x.state);
+  out += ",\"position\":";
+  append_json_string(out, x.cursor);
+  out += ",\"events\":" + std::to_string(x.events) + ",\"bytes\":" + std::to_string(x.bytes)
+         + ",\"dropped\":" + std::to_string(x.dropped) + '}';
+}
 
 std::shared_ptr<exchange> make_list_connections() {
   return std::make_shared<connection_listing>();

@@ -3,9 +3,13 @@
 #include "actors/mailbox/mailbox_reader.hpp"
 #include "http/gate.hpp"
 #include "http/handlers/asking.hpp"
+#include "http/handlers/views.hpp"
 #include "http/mailbox_parameters.hpp"
 #include "http/problem.hpp"
 #include "http/publish/admission.hpp"
+#include "tidings/units.hpp"
+
+#include <algorithm>
 
 namespace tidings::http {
 
@@ -73,7 +77,36 @@ private:
   mailbox_action what_;
 };
 
+class marks_listing : public asking {
+public:
+  void begin(request_context& c, request& x) override {
+    if (auto why = x.query.check_names({"after", "limit"}))
+      return c.respond(problem(*why));
+    auto limit = parse_list_limit(x, 1);
+    if (!limit)
+      return c.respond(problem(limit.error()));
+    marks_query query;
+    query.limit = *limit;
+    if (auto after = x.query.first("after")) {
+      auto comma = std::min(after->rfind(','), after->size()); // no user has one
+      auto item = parse_unsigned(after->substr(std::min(comma + 1, after->size())));
+      if (!item)
+        return c.respond(problem(bad_parameter("after must be the next of another page")));
+      query.user = after->substr(0, comma);
+      query.item = lsn{*item};
+    }
+    c.local_shard().others().read_marks(
+      std::move(query), later(c, [](request_context& to, const result<mailbox_page>& page) {
+        to.respond(page ? json_response(page->text + '\n') : problem(page.error()));
+      }));
+  }
+};
+
 } // namespace
+
+std::shared_ptr<exchange> make_list_marks() {
+  return std::make_shared<marks_listing>();
+}
 
 std::shared_ptr<exchange> make_read_mailbox() {
   return std::make_shared<mailbox_reading>();

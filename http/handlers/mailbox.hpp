@@ -14,4 +14,7 @@ std::shared_ptr<exchange> make_read_mailbox();
 /// no such action.
 std::shared_ptr<exchange> make_change_mailbox(std::string_view action);
 
+/// `GET /mailboxes`: what users have done with items.
+std::shared_ptr<exchange> make_list_marks();
+
 } // namespace tidings::http

@@ -5,9 +5,8 @@
 #include "http/refusal.hpp"
 #include "http/request_text.hpp"
 #include "http/revocation_request.hpp"
+#include "logging/logger.hpp"
 #include "tidings/text.hpp"
-
-#include <spdlog/spdlog.h>
 
 namespace tidings::http {
 
@@ -28,7 +27,7 @@ public:
     if (!entry)
       return c.respond(problem(entry.error()));
     made_ = *std::move(entry);
-    spdlog::info("revoked user=\"{}\" jti=\"{}\" by=\"{}\"", for_log(made_.user),
+    logger::info("revoked user=\"{}\" jti=\"{}\" by=\"{}\"", for_log(made_.user),
                  for_log(made_.token_id), x.who ? for_log(x.who->user) : "");
     c.local_shard().others().dismiss(std::make_shared<const std::function<bool(const caller&)>>(
       [all = c.broker().revoked](const caller& who) { return !all->is_revoked(who); }));

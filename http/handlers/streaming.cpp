@@ -4,6 +4,7 @@
 #include "http/gate.hpp"
 #include "http/network.hpp"
 #include "http/problem.hpp"
+#include "http/request_id.hpp"
 
 namespace tidings::http {
 
@@ -58,6 +59,8 @@ header_list stream_headers(request_context& c, const request& x, const stream_op
          cors_headers(c.settings().server.cors_origins, x.field(bhttp::field::origin)))
       out.push_back(std::move(header));
   }
+  if (auto id = given_request_id(x); !id.empty())
+    out.emplace_back("X-Request-ID", id);
   return out;
 }
 

@@ -7,8 +7,6 @@
 #include "http/profiles/profiles.hpp"
 #include "http/stream_parameters.hpp"
 
-#include <spdlog/spdlog.h>
-
 namespace tidings::http {
 
 namespace {

@@ -1,3 +1,4 @@
+#include "http/io/peer.hpp"
 #include "http/io/proxy_greeting.hpp"
 #include "http/io/transport.hpp"
 #include "http/io/unsent_limit.hpp"
@@ -16,10 +17,8 @@ class plain_transport : public transport {
 public:
   plain_transport(tcp::socket socket, bool greeted)
     : socket_(std::move(socket)), greeted_(greeted) {
+    peer_ = name_of_peer(socket_);
     error_code ec;
-    auto remote = socket_.remote_endpoint(ec);
-    if (!ec)
-      peer_ = remote.address().to_string() + ':' + std::to_string(remote.port());
     socket_.set_option(tcp::no_delay(true), ec);
     socket_.non_blocking(true, ec);
   }

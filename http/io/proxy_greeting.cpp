@@ -1,10 +1,10 @@
 #include "http/io/proxy_greeting.hpp"
 
+#include "http/io/peer.hpp"
+#include "logging/logger.hpp"
 #include "tidings/address_block.hpp"
 #include "tidings/text.hpp"
 #include "tidings/units.hpp"
-
-#include <spdlog/spdlog.h>
 
 #include <algorithm>
 #include <arpa/inet.h>
@@ -107,7 +107,7 @@ void warn(const std::string& peer, const std::string& why) {
                  .count();
   auto due_s = next_s.load();
   if (now_s >= due_s && next_s.compare_exchange_strong(due_s, now_s + 30))
-    spdlog::warn("connection closed: it has to begin with the PROXY protocol "
+    logger::warn("connection closed: it has to begin with the PROXY protocol "
                  "(server.proxy-protocol) address={} reason=\"{}\"",
                  peer, why);
 }
@@ -142,8 +142,7 @@ struct greeting_reader : std::enable_shared_from_this<greeting_reader> {
     received.append(bytes.data(), n);
     auto x = parse_proxy_greeting(received);
     if (!x) {
-      error_code ignored;
-      warn(socket.remote_endpoint(ignored).address().to_string(), x.error().detail);
+      warn(name_of_peer(socket), x.error().detail);
       ec = boost::asio::error::invalid_argument;
       return false;
     }

@@ -1,3 +1,4 @@
+#include "http/io/peer.hpp"
 #include "http/io/proxy_greeting.hpp"
 #include "http/io/transport.hpp"
 #include "http/io/unsent_limit.hpp"
@@ -19,12 +20,10 @@ constexpr size_t buffer_bytes = 64 * 1024;
 /// one is under way there is no room.
 class tls_transport : public transport, public std::enable_shared_from_this<tls_transport> {
 public:
-  tls_transport(tcp::socket socket, std::shared_ptr<boost::asio::ssl::context> tls, bool greeted)
-    : context_(std::move(tls)), stream_(std::move(socket), *context_), greeted_(greeted) {
+  tls_transport(tcp::socket socket, std::shared_ptr<tls_context> tls, bool greeted)
+    : context_(std::move(tls)), stream_(std::move(socket), context_->first()), greeted_(greeted) {
+    peer_ = name_of_peer(stream_.next_layer());
     error_code ec;
-    auto remote = stream_.next_layer().remote_endpoint(ec);
-    if (!ec)
-      peer_ = remote.address().to_string() + ':' + std::to_string(remote.port());
     stream_.next_layer().set_option(tcp::no_delay(true), ec);
   }
 
@@ -144,7 +143,7 @@ private:
     });
   }
 
-  std::shared_ptr<boost::asio::ssl::context> context_;
+  std::shared_ptr<tls_context> context_;
   boost::asio::ssl::stream<tcp::socket> stream_;
   std::string peer_;
   std::string buffer_;
@@ -222,8 +221,7 @@ private:
 
 } // namespace
 
-std::unique_ptr<transport> make_tls_transport(tcp::socket socket,
-                                              std::shared_ptr<boost::asio::ssl::context> tls,
+std::unique_ptr<transport> make_tls_transport(tcp::socket socket, std::shared_ptr<tls_context> tls,
                                               bool greeted) {
   return std::make_unique<tls_handle>(
     std::make_shared<tls_transport>(std::move(socket), std::move(tls), greeted));

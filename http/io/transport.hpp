@@ -1,8 +1,9 @@
 #pragma once
 
+#include "http/tls_context.hpp"
+
 #include <boost/asio/buffer.hpp>
 #include <boost/asio/ip/tcp.hpp>
-#include <boost/asio/ssl/context.hpp>
 #include <boost/system/error_code.hpp>
 
 #include <memory>
@@ -90,8 +91,7 @@ public:
 std::unique_ptr<transport> make_plain_transport(tcp::socket socket, bool greeted = false);
 
 /// @param tls is copied (it is a shared handle), so a reload does not disturb open connections
-std::unique_ptr<transport> make_tls_transport(tcp::socket socket,
-                                              std::shared_ptr<boost::asio::ssl::context> tls,
+std::unique_ptr<transport> make_tls_transport(tcp::socket socket, std::shared_ptr<tls_context> tls,
                                               bool greeted = false);
 
 } // namespace tidings::http

@@ -4,6 +4,7 @@
 #include "http/json_scan.hpp"
 #include "http/publish/event_draft.hpp"
 #include "http/request_text.hpp"
+#include "tidings/cursor.hpp"
 #include "tidings/text.hpp"
 #include "tidings/units.hpp"
 
@@ -78,6 +79,11 @@ public:
   /// The user whose mailbox everything goes to, from the path.
   status set_user(std::string_view user) {
     return draft_.add_user(user, limits_);
+  }
+
+  /// Users are named by their topics alone.
+  void take_users_from_topics() {
+    draft_.has_users = true;
   }
 
   result<publication> read(const std::vector<json_item>& members) {
@@ -298,6 +304,46 @@ result<publication> parse_object(std::string_view json, const limits_config& lim
   if (!members)
     return members.error();
   return envelope_reader{limits}.read(*members);
+}
+
+result<publication> parse_exported(std::string_view json, const limits_config& limits,
+                                   int64_t now_ms) {
+  auto members = scan_object(json);
+  if (!members)
+    return members.error();
+  std::optional<event_id> id;
+  std::optional<int64_t> time;
+  std::optional<int64_t> expires{0};
+  std::vector<json_item> published; // as the publisher could have written them
+  published.reserve(members->size());
+  for (auto& x : *members) {
+    auto is_text = x.kind == json_kind::string;
+    auto is_default = (x.name == "type" && x.source == "\"message\"") || x.source == "\"\"";
+    if (x.name == "id" && is_text) {
+      id = event_id::parse(x.text());
+    } else if (x.name == "time" && is_text) {
+      time = parse_rfc3339(x.text());
+    } else if (x.name == "expires" && is_text) {
+      expires = parse_rfc3339(x.text());
+    } else if (x.name == "data" || (x.name != "topic" && !is_default)) {
+      if (x.name == "event_id")
+        x.name = "id";
+      published.push_back(std::move(x));
+    }
+  }
+  if (!id || !time || !expires)
+    return failure{errc::invalid_event, "this is no event as tidings export writes it"};
+  if (*expires != 0 && *expires <= now_ms)
+    return failure{errc::not_found, "the event has expired"};
+  envelope_reader reader{limits};
+  reader.take_users_from_topics();
+  auto made = reader.read(published);
+  if (!made)
+    return made;
+  made->imported = {std::min(*time, now_ms), *expires};
+  made->key = key_of_imported(*id);
+  made->fingerprint = 0; // an id stands for one event
+  return made;
 }
 
 result<publication> parse_item(std::string_view user, std::string_view json,

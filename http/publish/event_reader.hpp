@@ -34,6 +34,11 @@ result<publication> parse_raw(request& x, const limits_config& limits);
 /// One JSON envelope, for instance a line of NDJSON.
 result<publication> parse_object(std::string_view json, const limits_config& limits);
 
+/// An event as pages and JSON lines show it, which another broker has accepted: it keeps its times,
+/// and its id there is its key. Fails with errc::not_found if it has expired meanwhile.
+result<publication> parse_exported(std::string_view json, const limits_config& limits,
+                                   int64_t now_ms);
+
 /// The same for an item of one user's mailbox; `*`: of everyone's.
 result<publication> parse_item(std::string_view user, std::string_view json,
                                const limits_config& limits);

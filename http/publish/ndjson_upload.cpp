@@ -19,9 +19,13 @@ namespace {
 ///
 /// A client that reads only when it has sent everything would wait for us, and we for it. When it
 /// has taken nothing for a while, what is refused is still told line by line, and the rest summed
-/// up.
+/// up. An import is answered in that way from the start.
 class ndjson_upload : public exchange, public publish_listener {
 public:
+  explicit ndjson_upload(bool imports) : imports_(imports) {
+    // nop
+  }
+
   bool streams() const override {
     return true;
   }
@@ -51,7 +55,7 @@ public:
     in_flight_ = false;
     count_outcomes(c->local_shard().stats(), *x);
     std::string out;
-    out.reserve(summing_ ? 0 : x->items.size() * 160);
+    out.reserve(tells_stored() ? x->items.size() * 160 : 0);
     auto item = x->items.begin();
     for (auto& line : sent_) {
       auto outcome = line.refused ? nullptr : &*item++;
@@ -61,7 +65,7 @@ public:
         tell_refusal(*c, out, *outcome->outcome.refused, line.index);
       } else {
         ++(outcome->outcome.duplicate ? duplicates_ : stored_);
-        if (!summing_)
+        if (tells_stored())
           append_outcome_line(out, *outcome, c->local_shard().is_member(), line.index);
       }
     }
@@ -81,7 +85,7 @@ public:
     if (!in_flight_) {
       if (!c.paused())
         return;
-      if (!std::exchange(summing_, true))
+      if (!std::exchange(summing_, true) && !imports_)
         listed_ = lines_.empty() ? index_ : lines_.front().index;
       return go_on(c);
     }
@@ -120,6 +124,11 @@ private:
       ++refused_unlisted_;
     else
       append_refusal_line(out, why, index);
+  }
+
+  /// Whether each line that is stored gets an answer of its own.
+  bool tells_stored() const {
+    return !imports_ && !summing_;
   }
 
   bool has_room(request_context& c) const {
@@ -177,13 +186,9 @@ private:
   void take_line(request_context& c, std::string_view line) {
     if (line.find_first_not_of(" \t\r") == line.npos)
       return;
-    auto parsed = parse_object(line, c.settings().limits);
-    if (parsed)
-      if (auto why = check_publish(who_, parsed->content))
-        parsed = std::move(*why);
-    if (parsed)
-      if (auto why = check_schema(c, parsed->content))
-        parsed = std::move(*why);
+    auto parsed = imports_
+                    ? parse_exported(line, c.settings().limits, c.local_shard().clock().wall_ms())
+                    : parse_own(c, line);
     if (parsed) {
       lines_.push_back({index_++, std::nullopt});
       group_bytes_ += line.size();
@@ -191,6 +196,17 @@ private:
     } else {
       lines_.push_back({index_++, parsed.error()});
     }
+  }
+
+  result<publication> parse_own(request_context& c, std::string_view line) const {
+    auto parsed = parse_object(line, c.settings().limits);
+    if (parsed)
+      if (auto why = check_publish(who_, parsed->content))
+        return *std::move(why);
+    if (parsed)
+      if (auto why = check_schema(c, parsed->content))
+        return *std::move(why);
+    return parsed;
   }
 
   void send(request_context& c) {
@@ -201,7 +217,8 @@ private:
     auto group = std::exchange(group_, {});
     if (group.empty())
       return answer_refusals(c);
-    scope_keys(who_, group);
+    if (!imports_) // whoever repeats an import
+      scope_keys(who_, group);
     auto me = std::static_pointer_cast<ndjson_upload>(shared_from_this());
     auto why = // an upload may go on for days
       check_still_good(*c.broker().gate.load(), who_, c.local_shard().clock().wall_ms());
@@ -247,7 +264,7 @@ private:
     if (finished_ || !complete_ || in_flight_ || !lines_.empty() || !input_.empty())
       return;
     finished_ = true;
-    if (summing_)
+    if (!tells_stored())
       c.write_piece(summary());
     c.end_streaming();
   }
@@ -259,6 +276,7 @@ private:
            + ",\"refused_unlisted\":" + std::to_string(refused_unlisted_) + "}}\n";
   }
 
+  const bool imports_;
   std::weak_ptr<request_context> context_;
   caller_ptr who_;
   text_decoder decoder_;
@@ -285,7 +303,11 @@ private:
 } // namespace
 
 std::shared_ptr<exchange> make_ndjson_upload() {
-  return std::make_shared<ndjson_upload>();
+  return std::make_shared<ndjson_upload>(false);
+}
+
+std::shared_ptr<exchange> make_import() {
+  return std::make_shared<ndjson_upload>(true);
 }
 
 } // namespace tidings::http

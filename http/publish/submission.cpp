@@ -104,6 +104,7 @@ status submit(request_context& c, std::vector<publication> xs, bool atomic,
   request->shard = home.index();
   request->listener = std::move(listener);
   request->ticket = ticket;
+  request->since = std::chrono::steady_clock::now();
   request->budget = publish_budget{home.shared_stats(), bytes};
   request->items.reserve(xs.size());
   for (auto& x : xs) {

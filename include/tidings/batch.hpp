@@ -4,6 +4,7 @@
 #include "tidings/event.hpp"
 
 #include <atomic>
+#include <chrono>
 #include <cstdint>
 #include <memory>
 #include <mutex>
@@ -81,10 +82,17 @@ public:
 
   /// @param before where the log stood before it
   /// @param is_member whether the node belongs to a cluster
-  committed_batch(cursor before, bool is_member, std::vector<record> records);
+  /// @param since see below
+  committed_batch(cursor before, bool is_member, std::vector<record> records,
+                  std::chrono::steady_clock::time_point since = {});
 
   const std::vector<record>& records() const noexcept {
     return records_;
+  }
+
+  /// When the oldest request with events of it came to this node; unset: none did.
+  std::chrono::steady_clock::time_point since() const noexcept {
+    return since_;
   }
 
   /// Position of the last record.
@@ -120,6 +128,7 @@ private:
   cursor end_;
   bool is_member_;
   std::vector<record> records_;
+  std::chrono::steady_clock::time_point since_;
   size_t weight_ = 0;
   mutable std::mutex encoding_;
   mutable std::atomic<bool> is_encoded_[wire_format_count]{};

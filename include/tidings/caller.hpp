@@ -3,6 +3,7 @@
 #include "tidings/rights.hpp"
 
 #include <cstdint>
+#include <memory>
 #include <string>
 
 namespace tidings {
@@ -15,7 +16,14 @@ struct caller {
   std::string user; ///< empty: no user
   topic_rights publish;
   topic_rights subscribe;
+  std::string shown; ///< JSON: what others may see beside the user; empty: nothing
+
+  /// Topics of which those who may read them may see who else does; nullptr: none.
+  std::shared_ptr<const topic_rights> presence;
+
   bool admin = false;        ///< operations, and everybody's mailbox
+  bool metrics = false;      ///< of the operations only `/metrics`
+  bool has_role = false;     ///< which adds to what every user may
   std::string token_id;      ///< `jti`; empty: none
   std::string key_name;      ///< of an API key, or of the key that signed the token
   int64_t expires_at_ms = 0; ///< Unix time; 0: never

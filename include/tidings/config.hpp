@@ -21,6 +21,8 @@ using std::chrono::milliseconds;
 
 struct server_config {
   std::string listen = "127.0.0.1:7300"; ///< HOST:PORT; port 0 takes a free one
+  std::vector<std::string> listen_also;  ///< HOST:PORT, or the path of a socket
+  std::string operators_listen;          ///< the same, for operators' routes alone; empty: none
   bool allow_open = false;               ///< listen beyond loopback although nobody has to sign in
   uint32_t io_threads = 0;               ///< 0: one for each usable processor
   milliseconds drain_timeout{10'000};    ///< how long SIGTERM waits for publishes and streams
@@ -29,24 +31,49 @@ struct server_config {
   std::vector<std::string> proxy_protocol; ///< addresses and blocks whose connections begin with it
 };
 
-struct tls_config {
-  std::string certificate; ///< PEM file, chain included; empty: plain HTTP
+/// A certificate for more names.
+struct tls_host {
+  std::string certificate; ///< PEM file, chain included
   std::string key;         ///< PEM file
 };
 
-/// A key that tokens are checked with, bound to one algorithm and one issuer.
+struct tls_config {
+  std::string certificate;     ///< PEM file, chain included; empty: plain HTTP
+  std::string key;             ///< PEM file
+  std::vector<tls_host> hosts; ///< `[[tls.host]]` tables
+
+  bool enabled() const noexcept {
+    return !certificate.empty() || !hosts.empty();
+  }
+};
+
+/// A key that tokens are checked with, bound to one algorithm and one issuer; or all keys that an
+/// identity provider publishes.
 struct auth_key {
-  std::string id; ///< names the key in logs; a token's `kid` may name it
-  token_algorithm algorithm = token_algorithm::eddsa;
-  std::string file;   ///< PEM, JWK, JWKS, or the secret of HS256
-  std::string secret; ///< of HS256, in place of a file
-  std::string issuer; ///< `iss` of the tokens; empty: any
+  std::string id;                           ///< names the key in logs; a token's `kid` may name it
+  std::optional<token_algorithm> algorithm; ///< unset: of a provider's keys each has its own
+  std::string file;                         ///< PEM, JWK, JWKS, or the secret of HS256
+  std::string secret;                       ///< of HS256, in place of a file
+  std::string issuer;                       ///< `iss` of the tokens; empty: any
+  std::string url;                          ///< of a provider's JWKS, in place of a file
+  std::string authority; ///< who signs the certificate of the URL, as PEM file; empty: as usual
+
+  bool operator==(const auth_key&) const = default;
 };
 
 /// A key that a program publishes with. Only its hash is known.
 struct auth_api_key {
   std::string name;
   std::string sha256; ///< of the key, 64 hexadecimal digits
+  std::vector<std::string> publish;
+  std::vector<std::string> subscribe;
+  bool admin = false;
+  bool metrics = false;
+};
+
+/// What those may do whose token names a role.
+struct auth_role {
+  std::string name;
   std::vector<std::string> publish;
   std::vector<std::string> subscribe;
   bool admin = false;
@@ -66,8 +93,17 @@ struct auth_config {
   std::vector<std::string> proxy_admins;      ///< users whom a proxy names
   std::vector<std::string> anonymous_publish; ///< what nobody may, if others have to sign in
   std::vector<std::string> anonymous_subscribe;
-  std::vector<auth_key> keys;         ///< `[[auth.key]]` tables
-  std::vector<auth_api_key> api_keys; ///< `[[auth.api-key]]` tables
+  std::vector<std::string> user_publish; ///< what users may, beside what nobody may
+  std::vector<std::string> user_subscribe;
+  std::vector<std::string> presence;          ///< topics whose readers may see each other
+  std::string presence_claim;                 ///< of tokens: shown with the user; empty: none
+  std::string rights_claim = "scope";         ///< of tokens: names the roles of a user
+  std::vector<auth_role> roles;               ///< `[[auth.role]]` tables
+  milliseconds keys_interval{60 * 60 * 1000}; ///< at which keys from URLs are fetched again
+  milliseconds keys_retry_interval{5'000};    ///< the same if one is missing, or they all are
+  milliseconds keys_timeout{5'000};           ///< of a fetch
+  std::vector<auth_key> keys;                 ///< `[[auth.key]]` tables
+  std::vector<auth_api_key> api_keys;         ///< `[[auth.api-key]]` tables
 };
 
 /// Whether there is any way to sign in. If not, the broker is open: everybody may do everything.
@@ -96,6 +132,7 @@ struct limits_config {
   milliseconds idle_timeout{360'000};   ///< keep-alive connection without a request
   milliseconds write_timeout{30'000};   ///< a reader that takes no byte
   milliseconds publish_timeout{10'000}; ///< then 504 `indeterminate`
+  uint32_t presence_topics = 1000;      ///< of which it is asked at a time who listens
   uint32_t page_records = 1000;         ///< largest `limit` of a page
   milliseconds wait_max{60'000};        ///< longest long poll
 };
@@ -121,6 +158,8 @@ struct stream_config {
   uint32_t queue_events =
     1000; ///< what a lagging stream may be behind before its overflow policy acts
   uint64_t recent_bytes = 16 * 1024 * 1024; ///< committed events kept in memory per I/O thread
+  milliseconds presence_grace{10'000};      ///< a user without streams is present so long
+  uint32_t ended_kept = 10'000;             ///< streams that ended, for `/connections?state=ended`
 };
 
 struct topics_config {
@@ -159,6 +198,8 @@ struct storage_config {
   milliseconds idempotency_window{24 * 60 * 60 * 1000};
   milliseconds gap_memory{7LL * 24 * 60 * 60 * 1000}; ///< how long it is known what expired
   milliseconds compaction_interval{60 * 60 * 1000};   ///< a quiet store shrinks at least this often
+  milliseconds erase_within{24 * 60 * 60 * 1000};     ///< then no file holds what was erased
+  milliseconds erasure_memory{365LL * 24 * 60 * 60 * 1000}; ///< how long erasures are kept
   std::optional<uint64_t> reserve; ///< free bytes below which publishes get 507; unset: derived
   uint64_t write_buffer_bytes = 64 * 1024 * 1024;
   uint64_t cache_bytes = 64 * 1024 * 1024;
@@ -166,7 +207,8 @@ struct storage_config {
   uint32_t group_events = 4096;
   uint64_t group_bytes = 1024 * 1024;
   recovery_mode recovery = recovery_mode::strict;
-  bool is_member = false; ///< follows from `[cluster]`: what event ids look like
+  milliseconds backup_timeout{60'000}; ///< how long the broker holds a backup that nobody reads
+  bool is_member = false;              ///< follows from `[cluster]`: what event ids look like
 };
 
 struct mailbox_config {
@@ -191,6 +233,7 @@ enum class log_format : uint8_t { text, json };
 struct log_config {
   std::string level = "info"; ///< trace, debug, info, warn, error, off
   log_format format = log_format::text;
+  uint32_t refusals_per_second = 5; ///< lines about refused requests; 0: none
 };
 
 /// A system that the broker stands in for: its clients work unchanged.

@@ -45,21 +45,9 @@ std::vector<std::string> unused_variables(const config_sources& from);
 /// Every setting with its value, in the order of the documentation.
 std::vector<setting_description> describe(const config& x);
 
-/// Every setting of a `[[topic]]` with its value, empty if the rule leaves it to `[topics]`. These
-/// are set in a file only.
-std::vector<setting_description> describe(const topic_rule& x);
-
-/// Every setting of an `[[auth.key]]`; of a secret only whether there is one.
-std::vector<setting_description> describe(const auth_key& x);
-
-/// Every setting of an `[[auth.api-key]]`.
-std::vector<setting_description> describe(const auth_api_key& x);
-
-/// Every setting of a `[[profile]]`, empty if it is as the profile has it.
-std::vector<setting_description> describe(const profile_rule& x);
-
-/// Every setting of a `[[schema]]`.
-std::vector<setting_description> describe(const schema_rule& x);
+/// The settings of the tables that a file can have any number of, by their names, such as `topic`,
+/// each as it is in a table that does not name it.
+std::map<std::string, std::vector<setting_description>> describe_tables();
 
 /// The merged configuration as a file that loads again, each value with a comment that says where
 /// it comes from; secrets are left out. Fails like `load_config`.

@@ -48,6 +48,10 @@ enum class errc : uint8_t {
   members_missing,
   change_under_way,
   member_unreachable,
+  // -- of an identity provider --------------------------------------------------------------------
+  keys_unavailable,
+  // -- of an import ------------------------------------------------------------------------------
+  erased,
 };
 
 /// The stable code, in lower snake case.

@@ -4,6 +4,7 @@
 #include "tidings/event.hpp"
 #include "tidings/gap.hpp"
 #include "tidings/mailbox.hpp"
+#include "tidings/replica.hpp"
 #include "tidings/result.hpp"
 #include "tidings/subscription.hpp"
 #include "tidings/topic.hpp"
@@ -33,7 +34,7 @@ struct topic_retention {
 
 /// One event on its way to the log.
 struct log_entry {
-  record content; ///< position, origin, time and chain are set by `append`
+  record content; ///< position, origin, chain, and a time that is not there, are set by `append`
 
   /// Repeats within the window are answered with the first result; empty: none. Scoped by whoever
   /// made it.
@@ -66,29 +67,12 @@ inline bool is_upkeep(const log_entry& x) noexcept {
   return !x.changes.empty() || (!topics.empty() && is_reserved_topic(topics.front()));
 }
 
-/// How far a log holds the records of one node.
-struct log_head {
-  uint64_t node = 0;
-  origin_position at;
-  uint64_t chain = 0; ///< of that record; 0: not known
-
-  bool operator==(const log_head&) const = default;
-};
-
-/// A record as other nodes are sent it.
-struct travelling_record {
-  origin_position at;
-  origin_position follows; ///< of the first of an incarnation: the last one of the node before it
-  uint64_t chain = 0;
-  std::string body;
-};
-
 /// Records of one node, in order.
 struct origin_chunk {
   /// Set if what would come first is not there any more, because it has expired: up to here.
   std::optional<log_head> forgotten;
 
-  std::vector<travelling_record> records;
+  std::vector<replica> records;
   bool end_reached = false;
 };
 
@@ -99,6 +83,14 @@ struct key_entry {
   origin_position origin;
   int64_t time_ms = 0;
   uint64_t fingerprint = 0;
+};
+
+/// What users have done with items: a part of it.
+struct mailbox_marks {
+  std::vector<mailbox_change> found;
+  std::string user; ///< where it ends: at the item of this user
+  lsn item{};
+  bool end_reached = false;
 };
 
 /// A record as a reader sees it: valid only during the call that shows it.
@@ -123,6 +115,8 @@ struct missing_record {
   const cursor* at = nullptr; ///< see record_view
   gap_reason reason = gap_reason::expired;
   std::span<const std::string_view> topics;
+  int64_t time_ms = 0; ///< of the event; 0: not known
+  int64_t gone_ms = 0; ///< since when it is missing; 0: not known
 };
 
 /// What to read.
@@ -140,6 +134,9 @@ struct read_request {
   /// been dismissed or read for long, are passed over as if they had not been asked for. Empty:
   /// nobody.
   std::string_view hide_dismissed_of;
+
+  /// Items are shown without the topics of users who have done with them.
+  bool only_holders = false;
 
   size_t scan_max = 10'000; ///< log positions looked at before the call returns; bounds its time
 };
@@ -186,7 +183,7 @@ struct topic_summary {
 struct store_statistics {
   lsn first{}; ///< oldest position that may still hold a record
   lsn last{};
-  uint64_t disk_bytes = 0;   ///< live data files and write-ahead log
+  uint64_t disk_bytes = 0;   ///< of all files in its directory, as they take up the disk
   uint64_t free_bytes = 0;   ///< of the file system
   uint64_t memory_bytes = 0; ///< write buffers, caches, readers
 
@@ -195,6 +192,9 @@ struct store_statistics {
 
   /// Whether the disk is known to have changed what was written. The log of the broker says where.
   bool is_damaged = false;
+
+  /// Erasures whose time is over, and of which files here may still hold something.
+  uint64_t overdue_erasures = 0;
 };
 
 /// The log as the actors see it. One thread writes; any number reads at the same time.
@@ -214,11 +214,12 @@ public:
 
   // -- the writer's thread
 
-  /// Writes all entries in one atomic batch and sets position, origin, time and chain of each
-  /// record. Retention by count and bytes is applied in the same batch. When it returns without
-  /// failure the batch has been handed to the operating system and, if `sync`, is on disk. Entries
-  /// that are ephemeral get the position of the record before them and are not written. After a
-  /// failure other than errc::storage_full nothing may be appended any more.
+  /// Writes all entries in one atomic batch and sets position, origin and chain of each record, and
+  /// the time of those that have none. Retention by count and bytes is applied in the same batch.
+  /// When it returns without failure the batch has been handed to the operating system and, if
+  /// `sync`, is on disk. Entries that are ephemeral get the position of the record before them and
+  /// are not written. After a failure other than errc::storage_full nothing may be appended any
+  /// more.
   virtual status append(std::span<log_entry> entries, bool sync) = 0;
 
   /// Checks records of another node, or of an earlier incarnation of this one, and makes entries of
@@ -252,9 +253,6 @@ public:
   /// Makes everything appended so far durable, and records how far that is.
   virtual status sync() = 0;
 
-  /// The live result of an earlier publish under this key.
-  virtual result<std::optional<key_entry>> find_key(std::string_view key, int64_t now_ms) = 0;
-
   /// Checks the free space of the file system: errc::storage_full below the reserve.
   /// @param for_upkeep of small things that keep a full node in order, see is_upkeep: these may use
   ///   half of the reserve
@@ -277,6 +275,12 @@ public:
   virtual std::optional<event_id> id_at(lsn x) const = 0;
   virtual std::optional<lsn> find(const event_id& x) const = 0;
 
+  /// The live result of an earlier publish under this key.
+  virtual result<std::optional<key_entry>> find_key(std::string_view key, int64_t now_ms) const = 0;
+
+  /// Whether there is no key from `first` up to `last`, in byte order. If nobody can tell, false.
+  virtual bool is_free(std::string_view first, std::string_view last) const = 0;
+
   /// How far the log holds the records of each node that it has any of.
   virtual std::vector<log_head> heads() const = 0;
 
@@ -298,6 +302,11 @@ public:
   /// @param limit at most this many
   virtual result<std::vector<mailbox_entry>> mailbox(std::string_view user, size_t limit,
                                                      int64_t now_ms) const = 0;
+
+  /// What users have done with the items that they still have, and with those of everyone: by user
+  /// and item, behind a place. Nothing about what is unread.
+  /// @param limit at most this many
+  virtual result<mailbox_marks> marks(std::string_view user, lsn item, size_t limit) const = 0;
 
   /// Shows the records at these positions, in this order; leaves out what is not there any more.
   virtual status read_records(std::span<const lsn> positions, int64_t now_ms,

@@ -2,9 +2,12 @@
 
 #include "tidings/result.hpp"
 
+#include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 namespace tidings {
 
@@ -18,5 +21,21 @@ struct listen_address {
   /// looked up. Fails with errc::invalid_configuration and says what would be right.
   static result<listen_address> parse(std::string_view text);
 };
+
+/// Host, without the brackets of IPv6, and port of `HOST:PORT`; nullopt: it is none.
+std::optional<std::pair<std::string, uint16_t>> split_address(std::string_view text);
+
+/// A listening socket that the process was started with.
+struct handed_socket {
+  int descriptor = -1;
+  std::string name; ///< `operators`: it stands for server.operators-listen
+};
+
+/// Whether an address is the path of a socket in the file system.
+inline bool is_socket_path(std::string_view text) noexcept {
+  return text.starts_with('/');
+}
+
+inline constexpr size_t socket_path_bytes_max = 107;
 
 } // namespace tidings

@@ -27,6 +27,9 @@ public:
     return all_;
   }
 
+  /// Adds what others may.
+  void add(const topic_rights& x);
+
   /// Adds one topic by its name, also one of the broker's own.
   void add_exact(std::string topic);
 
@@ -47,6 +50,8 @@ public:
   }
 
 private:
+  /// Orders the patterns.
+  void settle();
   void make_key();
 
   std::vector<topic_pattern> patterns_; // ascending, without repeats

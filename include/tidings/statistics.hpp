@@ -1,5 +1,7 @@
 #pragma once
 
+#include "tidings/duration_counts.hpp"
+
 #include <atomic>
 #include <cstdint>
 
@@ -36,6 +38,10 @@ struct statistics {
   counter resumes{0};
   counter resumes_unknown{0};
 
+  duration_counts publish_store;  ///< events: the write of the group that each was in
+  duration_counts publish_answer; ///< requests: from their end to their answer
+  duration_counts delivery;       ///< live events: from the end of their request to a socket
+
   // -- mailboxes
   counter mailbox_changes{0}; ///< items whose state rose
   counter mailbox_actors{0};  ///< now
@@ -56,6 +62,10 @@ struct statistics {
   // -- requests
   counter requests{0};
   counter requests_refused{0};
+
+  // -- keys of identity providers
+  counter keys_fetched{0}; ///< Unix time in seconds of the oldest; 0: there is no provider
+  counter key_fetches_failed{0};
 
   // -- configuration
   counter reloads{0};

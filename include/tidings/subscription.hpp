@@ -33,6 +33,9 @@ public:
   /// Whether a topic is asked for and may be read.
   bool matches(std::string_view topic) const noexcept;
 
+  /// Whether a topic is asked for, whatever may be read.
+  bool asks_for(std::string_view topic) const noexcept;
+
   /// Whether a topic that one of the wildcards matches may be read.
   bool permits(std::string_view topic) const noexcept {
     return !permitted_ || permitted_->permits(topic);

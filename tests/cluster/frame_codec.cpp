@@ -192,11 +192,11 @@ CAF_TEST(names and texts are one line of UTF8) {
 
 CAF_TEST(what is too much is not written) {
   std::string out;
-  CAF_CHECK(!append_frame(out, message{heads{true, std::vector<origin_head>(origins_max + 1)}}));
+  CAF_CHECK(!append_frame(out, message{heads{true, std::vector<log_head>(origins_max + 1)}}));
   CAF_CHECK(!append_frame(out, message{data{1, std::vector<replica>(records_max + 1)}}));
   CAF_CHECK(!append_frame(out, message{response{1, std::string(frame_payload_max, 'x')}}));
   CAF_CHECK_EQUAL(out, "");
-  CAF_CHECK(append_frame(out, message{heads{true, std::vector<origin_head>(origins_max)}}));
+  CAF_CHECK(append_frame(out, message{heads{true, std::vector<log_head>(origins_max)}}));
   CAF_CHECK(append_frame(out, message{data{1, std::vector<replica>(records_max)}}));
 }
 

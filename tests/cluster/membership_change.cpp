@@ -10,17 +10,17 @@ using namespace tidings::cluster;
 namespace {
 
 using step = membership_change::step;
-using heads_list = std::vector<origin_head>;
+using heads_list = std::vector<log_head>;
 
 /// So many records of a node.
-origin_head head(uint64_t node, uint64_t sequence) {
+log_head head(uint64_t node, uint64_t sequence) {
   return {node, {1, sequence}, 0};
 }
 
 struct fixture {
   membership three{0, {{"a", "h:1"}, {"b", "h:2"}, {"c", "h:3"}}};
   heads_list own{head(1, 10), head(2, 10), head(3, 10)};
-  std::vector<member_state> others{{"b", true, own}, {"c", true, own}};
+  std::vector<member_progress> others{{"b", true, own}, {"c", true, own}};
 
   result<membership_change> begin(bool is_removal, std::string name, bool force = false) {
     return membership_change::begin(three, {is_removal, {std::move(name), "h:9"}, force}, others,

@@ -11,7 +11,7 @@ namespace {
 
 constexpr uint64_t node = 7;
 
-origin_head head(uint64_t incarnation, uint64_t sequence, uint64_t chain = 1) {
+log_head head(uint64_t incarnation, uint64_t sequence, uint64_t chain = 1) {
   return {node, {incarnation, sequence}, chain};
 }
 

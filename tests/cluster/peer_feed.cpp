@@ -116,7 +116,7 @@ CAF_TEST(after what is forgotten it goes on) {
   feed.add_credit(1000);
   feed.want(5, {1, 4});
   next();
-  auto sent = feed.take({}, origin_head{5, {1, 7}, 70});
+  auto sent = feed.take({}, log_head{5, {1, 7}, 70});
   CAF_REQUIRE(sent);
   CAF_CHECK(std::get<forgotten>(*sent).up_to.at == (origin_position{1, 7}));
   auto read = next();

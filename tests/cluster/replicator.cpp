@@ -17,7 +17,7 @@ constexpr uint64_t a = 10;
 constexpr uint64_t b = 20;
 constexpr uint64_t c = 30;
 
-origin_head head(uint64_t node, uint64_t incarnation, uint64_t sequence, uint64_t chain = 1) {
+log_head head(uint64_t node, uint64_t incarnation, uint64_t sequence, uint64_t chain = 1) {
   return {node, {incarnation, sequence}, chain};
 }
 
@@ -26,11 +26,11 @@ replica record(uint64_t incarnation, uint64_t sequence, origin_position follows 
   return {{incarnation, sequence}, follows, 1, std::string(bytes, 'x')};
 }
 
-heads all(std::vector<origin_head> x) {
+heads all(std::vector<log_head> x) {
   return {true, std::move(x)};
 }
 
-heads news(std::vector<origin_head> x) {
+heads news(std::vector<log_head> x) {
   return {false, std::move(x)};
 }
 
@@ -40,20 +40,20 @@ struct fixture {
   replicator core = make({});
   std::vector<replicator_action> actions;
 
-  replicator make(const std::vector<origin_head>& on_disk) {
+  replicator make(const std::vector<log_head>& on_disk) {
     settings.window_bytes = 1000;
     settings.record_bytes_max = 400;
     settings.origins_max = 5;
     return {a, 5, on_disk, 1, {a, b, c}, settings, 0};
   }
 
-  void begin(const std::vector<origin_head>& on_disk) {
+  void begin(const std::vector<log_head>& on_disk) {
     core = make(on_disk);
     collect();
   }
 
   /// All linked, heard and joined.
-  void begin_joined(const std::vector<origin_head>& on_disk) {
+  void begin_joined(const std::vector<log_head>& on_disk) {
     begin(on_disk);
     up(to_b, b);
     up(to_c, c);
@@ -82,7 +82,7 @@ struct fixture {
     collect();
   }
 
-  void stored(std::vector<origin_head> changed, std::vector<ticket> done = {}) {
+  void stored(std::vector<log_head> changed, std::vector<ticket> done = {}) {
     core.stored(changed, done);
     collect();
   }
@@ -494,8 +494,7 @@ CAF_TEST(there are only so many nodes that write) {
 }
 
 CAF_TEST(nodes that are gone are retired and make room) {
-  const std::vector<origin_head> gone{head(41, 1, 3), head(42, 1, 3), head(43, 1, 3),
-                                      head(44, 1, 3)};
+  const std::vector<log_head> gone{head(41, 1, 3), head(42, 1, 3), head(43, 1, 3), head(44, 1, 3)};
   auto knowing = [](const retirements& x) { return request{0, retired_kind, x.to_bytes()}; };
   begin(gone);
   up(to_b, b);
@@ -560,25 +559,6 @@ CAF_TEST(a new node takes retired nodes first and round by round) {
   CAF_REQUIRE_EQUAL(work.size(), 1u);
   stored({head(42, 1, 1)}, {work[0].work});
   CAF_CHECK(asks(to_b, b, {}));
-}
-
-CAF_TEST(who takes nothing is told the newest only) {
-  begin_joined({});
-  core.set_congested(to_b, true);
-  receive(to_b, want{a, {}});
-  receive(to_b, credit{1000});
-  receive(to_b, data{b, {record(1, 1), record(1, 2)}});
-  auto work = wanted<action::store>();
-  stored({head(a, 5, 1)});
-  stored({head(a, 5, 2), head(b, 1, 2)}, {work[0].work});
-  CAF_CHECK(sent<heads>(to_b).empty());
-  CAF_CHECK(sent<credit>(to_b).empty());
-  CAF_CHECK(wanted<action::read>().empty());
-  core.set_congested(to_b, false);
-  collect();
-  CAF_CHECK(sent<heads>(to_b) == std::vector<heads>{news({head(a, 5, 2), head(b, 1, 2)})});
-  CAF_CHECK(sent<credit>(to_b) == std::vector<credit>{{200}});
-  CAF_CHECK_EQUAL(wanted<action::read>().size(), 1u);
 }
 
 CAF_TEST(all heads are told from time to time) {

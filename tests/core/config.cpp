@@ -140,7 +140,9 @@ CAF_TEST(settings that would do nothing are mistakes) {
                     }),
                     "");
   }
-  for (auto field : {&auth_config::anonymous_publish, &auth_config::anonymous_subscribe}) {
+  for (auto field :
+       {&auth_config::anonymous_publish, &auth_config::anonymous_subscribe,
+        &auth_config::user_publish, &auth_config::user_subscribe, &auth_config::presence}) {
     CAF_CHECK(contains(with([&](auto& x) { x.*field = {"a"}; }), "everybody may do everything"));
     CAF_CHECK_EQUAL(with([&](auto& x) {
                       x.*field = {"a"};
@@ -159,8 +161,11 @@ CAF_TEST(keys for tokens are checked) {
   };
   CAF_CHECK_EQUAL(with([](auto&) {}), "");
   CAF_CHECK(contains(with([](auto& x) { x.id.clear(); }), "needs an id"));
-  CAF_CHECK(contains(with([](auto& x) { x.file.clear(); }), "needs either a file or a secret"));
-  CAF_CHECK(contains(with([](auto& x) { x.secret = "s"; }), "not both"));
+  CAF_CHECK(contains(with([](auto& x) { x.file.clear(); }), "needs a file, a secret or a url"));
+  CAF_CHECK(contains(with([](auto& x) { x.secret = "s"; }), "only one"));
+  CAF_CHECK(contains(with([](auto& x) { x.url = "https://a"; }), "only one"));
+  CAF_CHECK(contains(with([](auto& x) { x.algorithm.reset(); }), "needs its algorithm"));
+  CAF_CHECK(contains(with([](auto& x) { x.authority = "a.pem"; }), "authority is for a url"));
   CAF_CHECK(contains(with([](auto& x) {
                        x.file.clear();
                        x.secret = "s";
@@ -170,6 +175,47 @@ CAF_TEST(keys for tokens are checked) {
                        x.auth.keys = {good_key(), good_key()};
                      }),
                      "another key has this id"));
+}
+
+CAF_TEST(keys come from elsewhere over TLS only) {
+  auto with_url = [](const std::string& url, std::optional<token_algorithm> algorithm = {}) {
+    return problems_after([&](config& x) {
+      x.auth.keys = {{"provider", algorithm, "", "", "", url, "a.pem"}};
+    });
+  };
+  for (auto good : {"https://login.example.com/keys?v=2", "https://10.0.0.1:8443/", "https://a",
+                    "http://127.0.0.1:8080/keys", "http://localhost/keys", "http://[::1]:1/keys"})
+    CAF_CHECK_EQUAL(with_url(good), "");
+  for (auto plain : {"http://login.example.com/keys", "http://127.example.com/", "http://10.0.0.1/",
+                     "http://localhost.example.com/", "http://[2001:db8::1]/"})
+    CAF_CHECK(contains(with_url(plain), "must begin with https://"));
+  for (auto bad :
+       {"login.example.com", "ftp://127.0.0.1/", "file:///etc/passwd", "https://", "https:///a",
+        "https://a b/", "https://user:word@a/", "https://a/#b", "HTTPS://a/"})
+    CAF_CHECK(contains(with_url(bad), "url must be like https://"));
+  CAF_CHECK_EQUAL(with_url("https://a/", token_algorithm::rs256), "");
+  CAF_CHECK(contains(with_url("https://a/", token_algorithm::hs256), "HS256 has a secret"));
+}
+
+CAF_TEST(roles are checked) {
+  auto with = [](auto change) {
+    return problems_after([&](config& x) {
+      x.auth.keys = {good_key()};
+      x.auth.roles = {{"editor", {"news:*"}, {"**"}, false}, {"admin", {}, {}, true}};
+      change(x.auth);
+    });
+  };
+  CAF_CHECK_EQUAL(with([](auto&) {}), "");
+  CAF_CHECK(contains(with([](auto& x) { x.roles[0].name.clear(); }), "needs a name"));
+  CAF_CHECK(contains(with([](auto& x) { x.roles[1].name = "editor"; }), "another role has this"));
+  CAF_CHECK(contains(with([](auto& x) { x.roles[0].publish = {"a**"}; }),
+                     "[[auth.role]] \"editor\": publish: \"a**\""));
+  CAF_CHECK(contains(with([](auto& x) { x.rights_claim.clear(); }), "set auth.rights-claim"));
+  CAF_CHECK(contains(with([](auto& x) {
+                       x.keys.clear();
+                       x.api_keys = {good_api_key()};
+                     }),
+                     "only tokens name roles"));
 }
 
 CAF_TEST(API keys are checked) {

@@ -55,15 +55,7 @@ std::string table(const std::vector<setting_description>& all, const std::string
 std::string with_tables(const std::string& document, std::set<std::string>& sections) {
   const std::string begin = "<!-- settings: ";
   const std::string end = "<!-- end -->";
-  std::map<std::string, std::vector<setting_description>> arrays{
-    {"topic", describe(topic_rule{*topic_pattern::parse("**")})},
-    {"auth.key", describe(auth_key{})},
-    {"profile", describe(profile_rule{})},
-    {"schema", describe(schema_rule{})},
-    {"auth.api-key", describe(auth_api_key{})}};
-  arrays["topic"][0].value.clear();    // a pattern has no default
-  arrays["auth.key"][1].value.clear(); // nor has an algorithm
-  arrays["profile"][0].value.clear();  // nor a profile a kind
+  auto arrays = describe_tables();
   std::istringstream in{document};
   std::string out;
   auto skipping = false;
@@ -87,7 +79,9 @@ std::string with_tables(const std::string& document, std::set<std::string>& sect
 CAF_TEST(the reference shows every setting) {
   std::set<std::string> shown;
   check_document("docs/configuration.md", with_tables(read("docs/configuration.md"), shown));
-  std::set<std::string> sections{"topic", "auth.key", "auth.api-key", "profile", "schema"};
+  std::set<std::string> sections;
+  for (auto& [name, settings] : describe_tables())
+    sections.insert(name);
   for (auto& x : describe(config{}))
     sections.insert(x.key.substr(0, x.key.find('.')));
   CAF_CHECK_EQUAL(shown, sections);
@@ -130,6 +124,7 @@ CAF_TEST(the sample loads with everything switched on) {
   CAF_CHECK_EQUAL(x->schema.size(), 1u);
   CAF_CHECK_EQUAL(x->auth.keys.size(), 1u);
   CAF_CHECK_EQUAL(x->auth.api_keys.size(), 1u);
+  CAF_CHECK_EQUAL(x->auth.roles.size(), 1u);
 }
 
 } // namespace

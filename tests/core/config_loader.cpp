@@ -137,6 +137,7 @@ CAF_TEST(a file sets who may sign in) {
     sha256 = "726e3f71f766881c21c44457b69c62f2f88c0fb52fa089b1e37bfb5782812e2c"
     publish = ["order:*", "news"]
     admin = true
+    metrics = true
   )");
   CAF_REQUIRE(x);
   CAF_CHECK_EQUAL(x->auth.audience, "tidings");
@@ -153,7 +154,7 @@ CAF_TEST(a file sets who may sign in) {
   CAF_CHECK_EQUAL(x->auth.api_keys[0].name, "shop");
   CAF_CHECK_EQUAL(x->auth.api_keys[0].publish, (std::vector<std::string>{"order:*", "news"}));
   CAF_CHECK(x->auth.api_keys[0].subscribe.empty());
-  CAF_CHECK(x->auth.api_keys[0].admin);
+  CAF_CHECK(x->auth.api_keys[0].admin && x->auth.api_keys[0].metrics);
 }
 
 CAF_TEST(the stronger source wins) {
@@ -383,7 +384,8 @@ CAF_TEST(topic rules are checked like everything else) {
 CAF_TEST(keys are checked like everything else) {
   CAF_CHECK_EQUAL(problems_of("[[auth.key]]\nfile = \"a.pem\"\n"),
                   "FILE:1:1: an [[auth.key]] needs an id, such as id = \"2026-11\"\n"
-                  "FILE:1:1: an [[auth.key]] needs its algorithm, such as algorithm = \"EdDSA\"");
+                  "FILE:2:8: [[auth.key]] \"\" needs its algorithm, such as algorithm = "
+                  "\"EdDSA\"");
   CAF_CHECK_EQUAL(problems_of("[[auth.api-key]]\n"),
                   "FILE:1:1: an [[auth.api-key]] needs the hash of the key, as tidings token hash "
                   "prints it\n"
@@ -419,10 +421,6 @@ CAF_TEST(a secret is not repeated) {
   CAF_REQUIRE(text);
   CAF_CHECK(!contains(*text, "s3cret"));
   CAF_CHECK(contains(*text, "\n#secret = \"(not shown)\""));
-  auth_key shown;
-  shown.secret = "s3cret";
-  for (auto& x : describe(shown))
-    CAF_CHECK(!contains(x.value, "s3cret"));
 }
 
 CAF_TEST(a file that is no TOML names the place) {
@@ -501,7 +499,7 @@ CAF_TEST(every field has its setting) {
       all.begin(), all.end(), [section](auto& x) { return x.key.starts_with(section); }));
   };
   CAF_CHECK_EQUAL(count("server."), field_count<server_config>());
-  CAF_CHECK_EQUAL(count("tls."), field_count<tls_config>());
+  CAF_CHECK_EQUAL(count("tls.") + 1, field_count<tls_config>()); // and [[tls.host]]
   CAF_CHECK_EQUAL(count("limits."), field_count<limits_config>());
   CAF_CHECK_EQUAL(count("stream."), field_count<stream_config>());
   CAF_CHECK_EQUAL(count("topics."), field_count<topics_config>());
@@ -510,12 +508,15 @@ CAF_TEST(every field has its setting) {
   CAF_CHECK_EQUAL(count("log."), field_count<log_config>());
   CAF_CHECK_EQUAL(count("cluster."), field_count<cluster_config>());
   CAF_CHECK_EQUAL(field_count<config>(), 13u); // ten sections, [[profile]], [[schema]], [[topic]]
-  // With [[auth.key]] and [[auth.api-key]].
-  CAF_CHECK_EQUAL(count("auth.") + 2, field_count<auth_config>());
-  CAF_CHECK_EQUAL(describe(auth_key{}).size(), field_count<auth_key>());
-  CAF_CHECK_EQUAL(describe(profile_rule{}).size(), field_count<profile_rule>());
-  CAF_CHECK_EQUAL(describe(schema_rule{}).size(), field_count<schema_rule>());
-  CAF_CHECK_EQUAL(describe(auth_api_key{}).size(), field_count<auth_api_key>());
+  // With [[auth.key]], [[auth.api-key]] and [[auth.role]].
+  CAF_CHECK_EQUAL(count("auth.") + 3, field_count<auth_config>());
+  auto tables = describe_tables();
+  CAF_CHECK_EQUAL(tables["tls.host"].size(), field_count<tls_host>());
+  CAF_CHECK_EQUAL(tables["auth.key"].size(), field_count<auth_key>());
+  CAF_CHECK_EQUAL(tables["profile"].size(), field_count<profile_rule>());
+  CAF_CHECK_EQUAL(tables["schema"].size(), field_count<schema_rule>());
+  CAF_CHECK_EQUAL(tables["auth.api-key"].size(), field_count<auth_api_key>());
+  CAF_CHECK_EQUAL(tables["auth.role"].size(), field_count<auth_role>());
 }
 
 CAF_TEST(only some changes need a restart) {

@@ -13,7 +13,7 @@ using tidings::errc;
 
 CAF_TEST(every code has a spelling of its own in lower snake case) {
   std::set<std::string> seen;
-  auto last = static_cast<int>(errc::member_unreachable);
+  auto last = static_cast<int>(errc::erased);
   for (int i = 1; i <= last; ++i) {
     std::string text = to_string(static_cast<errc>(i));
     CAF_CHECK_NOT_EQUAL(text, "unknown");

@@ -73,4 +73,12 @@ CAF_TEST(says what would be right) {
   hint("127.0.0.1:70000", "0 to 65535");
 }
 
+CAF_TEST(host and port are told apart) {
+  using parts = std::optional<std::pair<std::string, uint16_t>>;
+  CAF_CHECK(split_address("a.example:7400") == parts({"a.example", 7400}));
+  CAF_CHECK(split_address("[::1]:0") == parts({"::1", 0}));
+  for (auto wrong : {"", ":", ":80", "a", "a:", "a:b", "a:65536", "a:-1"})
+    CAF_CHECK(!split_address(wrong));
+}
+
 } // namespace

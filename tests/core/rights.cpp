@@ -163,6 +163,24 @@ CAF_TEST(all is all but the topics of the broker itself) {
   CAF_CHECK(!make({"$mailbox/*", "$mailbox/**", "*/alice"}).permits("$mailbox/alice"));
 }
 
+CAF_TEST(rights add up) {
+  auto x = make({"b", "a:*"});
+  x.add_exact("$mailbox/alice");
+  auto y = make({"a:*", "c"});
+  y.add_exact("$mailbox/bob");
+  x.add(y);
+  for (auto topic : {"a:1", "b", "c", "$mailbox/alice", "$mailbox/bob"})
+    CAF_CHECK(x.permits(topic));
+  CAF_CHECK(!x.permits("d"));
+  auto whole = make({"a:*", "b", "c"});
+  whole.add_exact("$mailbox/alice");
+  whole.add_exact("$mailbox/bob");
+  CAF_CHECK_EQUAL(x.key(), whole.key());
+  x.add(topic_rights::all());
+  CAF_CHECK(x.is_all());
+  CAF_CHECK(x.permits("d"));
+}
+
 CAF_TEST(different rights have different keys) {
   auto with = [](std::vector<std::string> patterns, std::vector<std::string> exact) {
     auto x = make(std::move(patterns));

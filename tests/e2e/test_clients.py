@@ -10,12 +10,12 @@ from checker import check_history
 from support import outside_clients, tokens
 from support.broker import environment
 from support.case import OwnBrokerTest, fault
+from support.identity import api_key_table, key_table
 from support.relay import Relay
 from support.sse import Parser
 from support.texts import TEXTS, shown
 from support.waiting import eventually
 from support.webdriver import Browser
-from test_identity import api_key_table, key_table
 
 COUNT = 300
 APP_KEY = "publisher-0123456789abcdef0123456789abcdef"

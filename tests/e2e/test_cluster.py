@@ -12,12 +12,12 @@ from support.broker import run_tidings
 from support.case import OwnBrokerTest, fault
 from support.cluster import Authority, Cluster
 from support.cluster_storm import ClusterStorm
+from support.identity import API_KEYS, api_key_table, bearer, claims, key_table, token
 from support.mailbox import Mailbox, Tab
 from support.position import is_behind, place_of
 from support.tokens import make_key
 from support.waiting import eventually
 from support.wire import Closed
-from test_identity import API_KEYS, api_key_table, bearer, claims, key_table, token
 
 JSON = {"Content-Type": "application/json"}
 

@@ -4,10 +4,10 @@ import threading
 import time
 
 from support.cluster import Cluster
+from support.identity import API_KEYS, api_key_table
 from support.waiting import eventually
 from support.wire import Closed
 from test_cluster import ClassOwner, ClusterTest
-from test_identity import API_KEYS, api_key_table
 
 PATIENT = {"cluster.view-timeout": "10s"}  # a machine with much else to do is no fault of the broker
 ALL_OK = {"a": "ok", "b": "ok", "c": "ok"}
@@ -145,6 +145,41 @@ class Together(ViewTest):
                 self.publish(node, "x")
                 self.assertEqual(other.event().data, "x")
                 other.close()
+
+    def test_streams_that_ended_are_listed_on_each(self):
+        names = []
+        for node in self.all:
+            stream, name = self.open(node)
+            stream.close()
+            names.append(name)
+        for asked in self.all:
+            eventually(lambda: [x["id"] for x in self.listed(asked, "&state=ended")] == names, 5)
+            row = self.listed(asked, "&state=ended")[1]
+            self.assertEqual((row["member"], row["state"], row["reason"]), ("b", "ended", "client_gone"))
+            page = asked.page(f"/connections?topic={self.topic}&state=ended&limit=1&after={names[0]}")
+            self.assertEqual(([x["id"] for x in page["connections"]], page["more"], page["total"]), ([names[1]], True, 3))
+
+    def test_why_a_user_got_an_event_is_known_on_each(self):
+        def why(asked, event):
+            return asked.page(f"/events/{event}/why?of={self.topic}")
+
+        stream, name = self.open(self.b, headers={"X-User-Id": self.topic})
+        event = self.publish(self.a)["id"]
+        place = stream.event().id
+        self.all.wait_equal()
+        for asked in self.all:
+            # By its own name, and by the id that the stream had with it.
+            for text in (event, place):
+                eventually(lambda: why(asked, text)["outcome"] == "delivered", 5, lambda: why(asked, text))
+                found = why(asked, text)
+                self.assertEqual((found["event"]["id"], found["stream"]["id"], found["members"]), (event, name, ALL_OK))
+        stream.close()
+        eventually(lambda: [x["id"] for x in self.listed(self.a, "&state=ended")] == [name], 5)
+        event = self.publish(self.c)["id"]
+        self.all.wait_equal()
+        for asked in self.all:
+            found = why(asked, event)
+            self.assertEqual((found["outcome"], found["stream"]["id"], found["stream"]["reason"]), ("stream_ended", name, "client_gone"))
 
     def test_ids_that_name_nothing(self):
         _, name = self.open(self.b)

@@ -312,15 +312,14 @@ class Page(DashboardTest):
         self.offline(False)
 
     def mark_and_count_fetches(self):
-        self.browser.run("window.marked = true; const ask = window.fetch; window.fetched = []; "
-                         "window.fetch = (path, ...x) => { window.fetched.push(path); return ask(path, ...x); }")
+        self.browser.run("window.marked = true; const ask = window.fetch; window.fetched = []; window.tries = 0; "
+                         "window.fetch = (path, ...x) => { path.startsWith('/') ? window.fetched.push(path) : ++window.tries; return ask(path, ...x); }")
 
     def offline(self, away):
         self.browser.devtools("Network.enable")
         self.browser.devtools("Network.emulateNetworkConditions", offline=away, latency=0, downloadThroughput=-1, uploadThroughput=-1)
 
     def test_S4_14_a_refused_page_comes_back_by_itself(self):
-        # A refusal ends an EventSource for good; the page opens another one that goes on where the first one was.
         app, broker, cookie, _ = self.start_with("Before")
         broker.kill()
         broker.options["server.cors-origins"] = "http://elsewhere.test"
@@ -328,8 +327,8 @@ class Page(DashboardTest):
         self.wait_for_dots("disconnected")
         app.request("POST", "/activities", activity("Missed"), cookie)
         eventually(lambda: self.app.waiting_events() == 0, 20, "the outbox is empty")
-        # The page asks the app whether somebody is still signed in: that is what it does after a refusal only.
-        eventually(lambda: "/session" in self.browser.run("return window.fetched"), 20, "the stream was refused")
+        tries = self.browser.run("return window.tries")
+        eventually(lambda: self.browser.run("return window.tries") > tries + 1, 20, "the stream was refused")
         broker.stop()
         broker.options["server.cors-origins"] = app.origin
         broker.start()
@@ -349,13 +348,12 @@ class Page(DashboardTest):
             connection.close()
             self.wait_for_dots("disconnected")
 
-    def test_S4_15_a_browser_without_EventSource_shows_the_list(self):
+    def test_S4_15_a_browser_without_EventSource_is_up_to_date_too(self):
         self.start_both()
         self.browser.devtools("Page.addScriptToEvaluateOnNewDocument", source="delete window.EventSource")
         self.sign_in()
         self.assertEqual(self.browser.run("return typeof EventSource"), "undefined")
-        eventually(lambda: self.dot()[0] == "dot unsupported", 10)
-        self.assertEqual(self.dot()[2], GREY)
+        self.wait_for_dots("connected")
         self.submit("Still works")
         self.wait_for_titles("Still works")
 

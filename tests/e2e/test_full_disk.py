@@ -188,7 +188,7 @@ class FullDisk(OwnBrokerTest):
         """Why it is not ready; None: it is."""
         try:
             return broker.get("/readyz").json.get("reason")
-        except ConnectionRefusedError:
+        except OSError:
             return "not there"
 
     def test_a_start_without_room_says_which_setting_helps(self):

@@ -11,6 +11,7 @@ import time
 from support import outside_clients, settings
 from support.broker import environment, temporary_folder
 from support.case import OwnBrokerTest
+from support.http2_frames import END_HEADERS, END_STREAM, HEADERS, PING, PREFACE, RST_STREAM, SETTINGS, WINDOW_UPDATE, frame, request, setting
 from support.page import PageServer
 from support.waiting import eventually
 from support.webdriver import Browser
@@ -81,18 +82,10 @@ class Curl(OwnBrokerTest):
 class Bounds(OwnBrokerTest):
     """What no client of others does."""
 
-    PREFACE = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
-    SETTINGS, HEADERS, PING = 4, 1, 6
-
-    @staticmethod
-    def frame(kind, payload=b"", flags=0, stream=0):
-        return len(payload).to_bytes(3, "big") + bytes([kind, flags]) + stream.to_bytes(4, "big") + payload
-
     def test_a_beginning_without_an_end_is_closed(self):
         broker = self.broker(options={"limits.header-timeout": "1s", "limits.idle-timeout": "2s"})
-        method = b"\x82"  # GET, from the table of HPACK
-        starts = (self.PREFACE[:1], self.PREFACE[:20], self.PREFACE, self.PREFACE + self.frame(self.SETTINGS),
-                  self.PREFACE + self.frame(self.SETTINGS) + self.frame(self.HEADERS, method, stream=1))
+        starts = (PREFACE[:1], PREFACE[:20], PREFACE, PREFACE + frame(SETTINGS),
+                  PREFACE + frame(SETTINGS) + frame(HEADERS, request(b"/")[:1], stream=1))
         links = [broker.connect(timeout=20) for _ in starts]
         for link, start in zip(links, starts):
             self.addCleanup(link.close)
@@ -106,28 +99,24 @@ class Bounds(OwnBrokerTest):
         broker = self.broker(options={"limits.write-timeout": "1s", "limits.transfer-rate-min": "10KiB"})
         broker.post("/topics/t", "x" * 100_000)
 
-        def named(index, value):  # a field whose name is in HPACK's table, as it stands
-            return (bytes([index]) if index < 15 else bytes([15, index - 15])) + bytes([len(value)]) + value
-
-        ask = b"\x82\x86" + named(4, b"/topics/t?since=earliest") + named(1, b"x") + named(19, b"application/json")
         with broker.connect(timeout=10) as link:
-            one_byte = self.frame(self.SETTINGS, b"\0\4" + (1).to_bytes(4, "big"))  # of each answer at a time
-            link.send(self.PREFACE + one_byte + self.frame(self.HEADERS, ask, flags=5, stream=1))
+            one_byte = frame(SETTINGS, setting(4, 1))  # of each answer at a time
+            link.send(PREFACE + one_byte + frame(HEADERS, request(b"/topics/t?since=earliest"), END_HEADERS | END_STREAM, 1))
             end, seen = time.monotonic() + settings.seconds(10), b""
-            reset = self.frame(3, (8).to_bytes(4, "big"), stream=1)
+            reset = frame(RST_STREAM, (8).to_bytes(4, "big"), stream=1)
             while reset not in seen:
                 self.assertLess(time.monotonic(), end, "it may go on for ever")
                 seen += link.socket.recv(4096)
-                link.send(self.frame(8, (1).to_bytes(4, "big"), stream=1))
+                link.send(frame(WINDOW_UPDATE, (1).to_bytes(4, "big"), stream=1))
         self.assertIn(b'{', seen)
 
     def test_a_flood_of_questions_ends_the_connection_and_holds_up_nobody(self):
         broker = self.broker()
         with broker.connect(timeout=20) as link:
-            link.send(self.PREFACE + self.frame(self.SETTINGS))
+            link.send(PREFACE + frame(SETTINGS))
             with self.assertRaises(OSError):  # the answers are not read
                 for _ in range(2000):
-                    link.send(self.frame(self.PING, b"12345678") * 1000)
+                    link.send(frame(PING, b"12345678") * 1000)
         self.assertEqual(broker.post("/topics/t", "x").status, 201)
         self.assertLess(broker.memory(), settings.memory(200 << 20))
 
@@ -170,6 +159,56 @@ class SharedConnection(OwnBrokerTest):
         for i in range(streams):
             self.assertEqual([int(x["data"].split()[0]) for x in said if x.get("i") == i and "data" in x], list(range(rounds)))
         self.note(f"{slow} of {streams} streams of a connection read nothing: the broker grew by {grown >> 20} MiB")
+
+
+class OutsideClients(OwnBrokerTest):
+    """Every kind of route answers each client over TLS as it answers HTTP/1.1."""
+
+    ITEM = json.dumps({"title": "t"})
+    REQUESTS = (
+        ("GET", "/", None), ("GET", "/healthz", None), ("GET", "/readyz", None), ("GET", "/metrics", None), ("GET", "/stats", None),
+        ("GET", "/connections", None), ("GET", "/topics", None), ("GET", "/cluster", None), ("GET", "/revocations", None),
+        ("POST", "/topics/t", "text"), ("POST", "/events", '{"topic":"t","data":1}'), ("GET", "/topics/t?since=earliest", None),
+        ("GET", "/events?since=earliest", None), ("POST", "/users/42/mailbox", ITEM), ("GET", "/users/42/mailbox", None),
+        ("POST", "/users/42/mailbox/read", "{}"), ("POST", "/revocations", '{"jti":"x","until":"2100-01-01T00:00:00Z"}'),
+        ("DELETE", "/connections/1", None), ("POST", "/cluster/drain", None), ("PUT", "/topics/t", "x"), ("GET", "/nowhere", None),
+        ("POST", "/topics/**", "x"), ("OPTIONS", "/topics/t", None), ("POST", "/topics/t", "x" * 500_000), ("POST", "/topics/t", "x" * 2_000_000))
+
+    def statuses(self, command):
+        lines = "".join(json.dumps(x) + "\n" for x in self.REQUESTS)
+        done = subprocess.run([str(x) for x in command], input=lines, capture_output=True, text=True, timeout=120, env=environment())
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return [int(x) for x in done.stdout.split()]
+
+    def test_all_routes(self):
+        certificate, key = self.certificate(temporary_folder())
+        broker = self.secure_broker(certificate, key)
+        url = f"https://127.0.0.1:{broker.port}"
+        headers = {"Accept": "application/json"}
+        with broker.connect() as link:
+            expected = [link.request(method, path, headers, body).status for method, path, body in self.REQUESTS[:-1]]
+        expected.append(413)
+        for name, command in (("httpx", outside_clients.python_command("ask_over_http2.py", url, certificate)),
+                              ("Node", outside_clients.node_command("ask_over_http2.mjs", url, certificate)),
+                              ("Go", outside_clients.go_command("ask", url, certificate))):
+            with self.subTest(name):
+                found = self.statuses(command)
+                self.assertEqual(len(found), len(expected))
+                self.assertEqual([], [(x[:2], status, right) for x, status, right in zip(self.REQUESTS, found, expected) if status != right])
+
+    def test_load_tools(self):
+        """nghttp and h2load, in plain text."""
+        broker = self.broker()
+        body = os.path.join(temporary_folder(), "body")
+        with open(body, "w") as file:
+            file.write("x" * 1000)
+        one = subprocess.run(["nghttp", "-v", "-d", body, f"{broker.url}/topics/t"], capture_output=True, text=True, timeout=60)
+        self.assertIn(":status: 201", one.stdout)
+        many = subprocess.run(["h2load", "-n", "2000", "-c", "10", "-m", "20", "-d", body, f"{broker.url}/topics/t"],
+                              capture_output=True, text=True, timeout=60)
+        self.assertIn("2000 succeeded, 0 failed", many.stdout)
+        self.assertIn("2000 2xx", many.stdout)
+        self.assertEqual(broker.get("/topics").json["topics"][0]["events"], 2001)
 
 
 class ManyTabs(OwnBrokerTest):

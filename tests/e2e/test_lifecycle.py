@@ -321,6 +321,35 @@ class Tls(OwnBrokerTest):
         self.assertEqual(stream.control("tidings.closing")["reason"], "shutdown")
         self.assertEqual(broker.wait_exit(15), 0)
 
+    def test_clients_get_the_certificate_for_the_name_that_they_ask_for(self):
+        def made(names):
+            return self.certificate(temporary_folder(), names, ",".join(f"DNS:{x}" for x in names.split()))
+
+        first = self.certificate(temporary_folder())
+        second, third = made("a.example www.a.example"), made("*.b.example")
+        hosts = "".join(f'[[tls.host]]\ncertificate = "{x}"\nkey = "{y}"\n' for x, y in (second, third))
+        broker = self.secure_broker(*first, config=hosts)
+
+        def shown(name):
+            trust = ssl.create_default_context()
+            trust.check_hostname = False
+            trust.verify_mode = ssl.CERT_NONE
+            with socket.create_connection(broker.address, 10) as link, trust.wrap_socket(link, server_hostname=name) as x:
+                return ssl.DER_cert_to_PEM_cert(x.getpeercert(binary_form=True))
+
+        expected = {"localhost": first, None: first, "nobody.example": first, "a.example": second, "www.a.example": second,
+                    "x.b.example": third, "b.example": first}
+        for name, (certificate, _) in expected.items():
+            with self.subTest(name):
+                self.assertEqual(shown(name), open(certificate).read())
+        # They are read again like the first, and one that is wrong is named.
+        with open(third[0], "w") as file:
+            file.write("nothing")
+        size = len(broker.log())
+        broker.signal(signal.SIGHUP)
+        eventually(lambda: "tls.host[2].certificate" in broker.log()[size:], 10, "a word in the log")
+        self.assertEqual(shown("a.example"), open(second[0]).read())
+
     def test_a_certificate_that_cannot_be_read_stops_the_start(self):
         folder = temporary_folder()
         certificate, key = self.certificate(folder)
@@ -462,11 +491,25 @@ class CommandLine(OwnBrokerTest):
         broker.request("DELETE", f"/connections/{ready['connection']}")
         stream.control("tidings.closing")
         broker.stop()
-        lines = [x for x in broker.log().splitlines() if x.startswith("{")]
-        self.assertTrue(lines, broker.log())
+        lines = [json.loads(x) for x in broker.log().splitlines()]  # all of them
         for line in lines:
+            self.assertLessEqual({"time", "level", "message"}, set(line))
+        said = {x["message"]: x for x in lines}
+        self.assertEqual(said[f"listening on {broker.url}"]["data"], broker.data_dir)
+        end = said["stream ended"]
+        self.assertEqual((end["conn"], end["reason"], end["topics"]), (ready["connection"], "closed", "t"))
+        self.assertIsInstance(end["events"], int)
+
+    def test_a_failed_start_is_told_in_json_too(self):
+        with socket.socket() as taken:
+            taken.bind(("127.0.0.1", 0))
+            taken.listen()
+            done = run_tidings("serve", "--listen", "127.0.0.1:%d" % taken.getsockname()[1], "--data-dir", temporary_folder(), "--set",
+                               "storage.reserve=64MiB", "--set", "log.format=json")
+        self.assertEqual(done.returncode, 1, done)
+        self.assertEqual(json.loads(done.stderr.splitlines()[-1])["level"], "critical")
+        for line in (done.stdout + done.stderr).splitlines():
             json.loads(line)
-        self.assertTrue([x for x in lines if ready["connection"] in x], "the end of a stream is logged with its id")
 
 
 class Directory(OwnBrokerTest):

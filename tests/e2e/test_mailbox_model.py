@@ -8,7 +8,8 @@ import time
 
 from support import settings
 from support.case import OwnBrokerTest
-from support.mailbox import AFTER, JSON, PRIORITIES, RANK, STATES, Mailbox, Tab, counts_of, parse_time
+from support.mailbox import AFTER, JSON, PRIORITIES, STATES, Mailbox, Tab, counts_of, parse_time
+from support.mailbox_model import Entry, Model
 from support.traffic import FAULTS
 from support.wire import Closed, Connection
 
@@ -18,50 +19,6 @@ LATECOMER = "late"  # nobody sends to this one
 SHORT = 0.4  # seconds: over whenever the model is compared
 CHECK_EVERY = 20
 NEVER_IDS = ("c1.AAAA", "", "x", "c1.")
-
-
-class Entry:
-    """What the model knows of one item."""
-
-    def __init__(self, identity, users, kind, priority, title, expires):
-        self.id, self.users, self.type, self.priority, self.title = identity, users, kind, priority, title
-        self.expires = expires  # of a short one: Unix time
-        self.states = collections.defaultdict(lambda: "unread")  # by user
-
-    def is_for(self, user):
-        return self.users is None or user in self.users
-
-
-class Model:
-    """All that is promised, in the most obvious way."""
-
-    def __init__(self):
-        self.entries = {}  # by id, in the order of the log
-
-    def add(self, entry):
-        self.entries[entry.id] = entry
-
-    def visible(self, user):
-        return [x for x in self.entries.values() if x.is_for(user) and x.states[user] != "dismissed"]
-
-    def chosen(self, user, body):
-        """The items that a change's body means."""
-        found = self.visible(user)
-        if body and "ids" in body:
-            return [x for x in found if x.id in body["ids"]]
-        states, kind = (body or {}).get("state"), (body or {}).get("type")
-        return [x for x in found if (not states or x.states[user] in states) and (not kind or x.type == kind)]
-
-    def rises(self, user, action, body):
-        return [x for x in self.chosen(user, body) if RANK[x.states[user]] < RANK[AFTER[action]]]
-
-    def apply(self, user, action, entries):
-        for x in entries:
-            x.states[user] = AFTER[action]
-
-    def drop_expired(self):
-        for identity in [i for i, x in self.entries.items() if x.expires]:
-            del self.entries[identity]
 
 
 class Run:

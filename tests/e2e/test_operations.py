@@ -1,6 +1,7 @@
 """The routes for operators."""
 
 import re
+import subprocess
 
 from support import settings
 from support.case import BrokerTest, OwnBrokerTest, fault
@@ -104,6 +105,27 @@ class Routes(BrokerTest):
         self.assertEqual([x["topic"] for x in second["topics"]], [f"{self.topic}/c"])
 
 
+class Disk(OwnBrokerTest):
+    def test_the_store_says_what_du_says(self):
+        broker = self.broker(options={"storage.write-buffer-bytes": "1MiB", "topics.level": "written"})
+        sizes = set()
+        for _ in range(3):
+            for i in range(40):
+                self.assertEqual(broker.post("/topics/t", "x" * 100_000).status, 201)
+            both = []
+
+            def is_known():
+                # Its status does not matter: a file may go while it looks.
+                used = subprocess.run(["du", "-s", "-B1", broker.data_dir], check=False, capture_output=True, text=True).stdout
+                both[:] = int(used.split()[0]), broker.metric("tidings_store_bytes")
+                return both[0] == both[1] == broker.get("/stats").json["store_bytes"]
+
+            eventually(is_known, 30, lambda: both)
+            sizes.add(both[0])
+        self.note(f"as du says: {sorted(sizes)}")
+        self.assertEqual(len(sizes), 3)
+
+
 class Ageing(OwnBrokerTest):
     def test_a_stream_of_its_greatest_age_is_ended_and_comes_back(self):
         broker = self.broker(options={"stream.max-age": "2s"})
@@ -153,4 +175,4 @@ class Ageing(OwnBrokerTest):
         fill(10000, 40000)
         grown = broker.memory() - base
         self.note(f"40000 more topics used once: memory {grown / 1024:+.0f} KiB")
-        self.assertLess(grown, 40000 * 1024)
+        self.assertLess(grown, settings.memory(40000 * 1024))

@@ -82,6 +82,8 @@ class Installation(OwnBrokerTest):
     def test_documents_and_the_example_are_there(self):
         for name in ("LICENSE", "docs/install.md", "examples/dashboard/app.py"):
             self.assertEqual((self.prefix / "share/doc/tidings" / name).read_bytes(), (settings.ROOT / name).read_bytes())
+        for name in ("grafana/tidings.json", "prometheus/tidings.rules.yml"):
+            self.assertEqual((self.prefix / "share/doc/tidings/examples" / name).read_bytes(), (settings.ROOT / "packaging" / name).read_bytes())
 
     def test_each_command_has_a_manual_page(self):
         for command, options in self.commands.items():

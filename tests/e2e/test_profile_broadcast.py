@@ -152,7 +152,7 @@ class Broadcast(ProfileTest):
         grown = broker.memory() - base
         self.note(f"{rounds * 8} MB published past a client that never reads: memory {grown / 1024:+.0f} KiB")
         self.assertEqual(self.count(broker), 1)
-        self.assertLess(grown, 12 << 20)
+        self.assertLess(grown, settings.memory(12 << 20))
 
     def test_S3_11_what_could_not_be_written_comes_after_the_reconnect(self):
         broker = self.broker()

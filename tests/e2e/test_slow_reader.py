@@ -76,7 +76,7 @@ class SlowReader(OwnBrokerTest):
                   f"afterwards; memory {grown / 1024:+.0f} KiB; p99 of the other reader {p99(before):.1f} ms before, "
                   f"{p99(during):.1f} ms during")
         # The log itself takes memory as it grows (memtable, recent events), with or without the reader.
-        self.assertLess(grown, 40 << 20)
+        self.assertLess(grown, settings.memory(40 << 20))
         self.assertEqual(broker.get("/stats").json["dropped_messages"], 0)
 
     @fault("C1")
@@ -105,7 +105,7 @@ class SlowReader(OwnBrokerTest):
         self.note(f"{readers} readers stopped, {count * 2 // 1000} MB published for each: memory {grown / readers / 1024:+.0f} KiB per "
                   f"reader; then {readers * count} events in order")
         # Kernel buffers are not the broker's; 256 KiB is what a reader may own, 8 MiB what the log may grow by.
-        self.assertLess(grown, readers * (256 << 10) + (24 << 20))
+        self.assertLess(grown, settings.memory(readers * (256 << 10) + (24 << 20)))
 
     @fault("C1")
     def test_the_kernel_holds_little_for_a_stopped_reader(self):

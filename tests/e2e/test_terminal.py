@@ -13,7 +13,7 @@ import threading
 from support import settings
 from support.broker import environment, run_tidings, temporary_folder
 from support.case import BrokerTest, OwnBrokerTest
-from support.relay import Relay
+from support.relay import BreakingRelay
 from support.tokens import claims, make_key, openssl, token
 from support.waiting import eventually
 
@@ -67,28 +67,6 @@ class Follower:
     def wait_lines(self, count, timeout=20):
         eventually(lambda: len(self.lines()) >= count, timeout, lambda: f"{count} lines, not {len(self.lines())}: {self.complaints()}")
         return self.lines()
-
-
-class BreakingRelay(Relay):
-    """Its connections can be cut."""
-
-    def __init__(self, test, target):
-        self._open = []
-        super().__init__(test, target)
-
-    def _ask(self, client, broker):
-        self._open.append(client)
-        super()._ask(client, broker)
-
-    def cut(self):
-        """Returns how many there were."""
-        ended, self._open = self._open, []
-        for client in ended:
-            try:
-                client.shutdown(socket.SHUT_RDWR)
-            except OSError:
-                pass  # it has ended by itself
-        return len(ended)
 
 
 class Script(http.server.BaseHTTPRequestHandler):

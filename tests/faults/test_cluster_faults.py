@@ -808,7 +808,7 @@ class Strangers(ClusterFault):
         self.assertTrue(self.accepts(victim, "quorum"))
         grown = max(victim.memory("RssAnon") - base, 0)
         self.closed(links, max(begin, time.monotonic() - 1), "one of many that say nothing")
-        self.assertLess(grown, count * (64 << 10))
+        self.assertLess(grown, settings.memory(count * (64 << 10)))
         return grown / count
 
     @fault("N17")

@@ -12,10 +12,10 @@ import zlib
 
 from support import settings, tokens
 from support.case import BrokerTest, OwnBrokerTest, fault
+from support.identity import api_key_table, key_table
 from support.proxy import Nginx
 from support.waiting import eventually
 from support.wire import Closed, Connection
-from test_identity import api_key_table, key_table
 
 JSON = {"Content-Type": "application/json"}
 FRAMINGS = json.loads((pathlib.Path(__file__).parent / "http_framings.json").read_text())
@@ -583,7 +583,13 @@ class Reflection(OwnBrokerTest):
 
     @fault("H13")
     def test_h13_nothing_breaks_out_of_a_line_of_a_log_in_json(self):
-        _, opened = self.check("json", lambda line: self.fields(json.loads(line)["message"]))
+        def read(line):
+            said = json.loads(line)
+            self.assertEqual(set(said), {"time", "level", "thread", "message", "conn", "user", "topics", "types", "address"})
+            self.assertEqual(said["message"], "stream opened")
+            return said["user"], said["topics"], said["types"]
+
+        _, opened = self.check("json", read)
         self.note(f"the same in JSON: {opened} lines, each valid")
 
 

@@ -431,5 +431,5 @@ class Storms(OwnBrokerTest):
         self.assertLessEqual(broker.threads(), start[1])
         eventually(lambda: broker.metric("tidings_actors") <= actors, 10, "actors as before")
         grown = broker.memory() - start[2]
-        self.assertLess(grown, 16 << 20)
+        self.assertLess(grown, settings.memory(16 << 20))
         self.note(f"{total} streams opened and dropped, {total / took:.0f}/s: descriptors, threads and {actors} actors as before, memory {grown / 2**20:+.1f} MiB")

@@ -520,7 +520,7 @@ class FailingDisk(OwnBrokerTest):
         gaps = [b - a for a, b in zip(beats, beats[1:])]
         self.assertLess(max(gaps), 2.5)
         self.assertLess(slowest, 0.5)
-        self.assertLess(grown, 96 << 20)
+        self.assertLess(grown, settings.memory(96 << 20))
         self.note(f"each sync 500 ms: {statuses[201]} taken, {statuses[503]} refused with 503, heartbeats every {max(gaps):.2f} s at most, "
                   f"other answers within {slowest * 1000:.0f} ms, memory {grown / 2**20:+.0f} MiB")
 

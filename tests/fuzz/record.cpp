@@ -1,9 +1,9 @@
 // The values of the log as they come from a disk: strict, and the same when written again.
 
 #include "fuzz/fuzz.hpp"
-#include "storage/entry_presenter.hpp"
 #include "storage/keys.hpp"
-#include "storage/record_codec.hpp"
+#include "storage/log/entry_presenter.hpp"
+#include "storage/log/record_codec.hpp"
 
 void tidings::fuzz::run(std::string_view input) {
   using namespace storage;

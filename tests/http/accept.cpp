@@ -110,6 +110,13 @@ CAF_TEST(nonsense is ignored) {
   CAF_CHECK_EQUAL(chosen("/"), "none");
 }
 
+CAF_TEST(browsers ask for pages) {
+  for (auto x : {"text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8", "Text/HTML"})
+    CAF_CHECK(wants_page(x));
+  for (auto x : {"", "*/*", "text/*", "application/json, text/html", "text/plain", "text/htmlx"})
+    CAF_CHECK(!wants_page(x));
+}
+
 CAF_TEST(parses a content type) {
   CAF_CHECK_EQUAL(parsed(""), "|");
   CAF_CHECK_EQUAL(parsed("text/plain"), "text/plain|");

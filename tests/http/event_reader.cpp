@@ -4,6 +4,7 @@
 
 #include "http/publish/event_draft.hpp"
 #include "support/make_request.hpp"
+#include "tidings/cursor.hpp"
 
 #include <caf/test/dsl.hpp>
 #include <nlohmann/json.hpp>
@@ -413,6 +414,46 @@ CAF_TEST(a batch has a limit) {
 }
 
 // -- forms ----------------------------------------------------------------------------------------
+
+CAF_TEST(an exported event is read as it was published and keeps its times) {
+  const int64_t now = 1'800'000'000'000; // 2027-01-15T08:00:00Z
+  auto read = [&](std::string_view json) { return parse_exported(json, limits, now); };
+  auto id = event_id{1, {2, 3}}.to_string(false);
+  auto begin = "{\"id\":\"" + id + "\",\"topic\":\"orders\",";
+  auto x = read(begin
+                + R"("topics":["orders","user:7"],"type":"paid","time":"2027-01-01T00:00:00.123Z",)"
+                  R"("expires":"2027-02-01T00:00:00Z","event_id":"a-1","title":"","message":"m",)"
+                  R"("priority":"HIGH","data":{"a": 1}})");
+  CAF_REQUIRE(x);
+  auto& content = x->content;
+  CAF_CHECK_EQUAL(content.topics, (std::vector<std::string>{"orders", "user:7"}));
+  CAF_CHECK_EQUAL(content.type, "paid");
+  CAF_CHECK_EQUAL(content.id, "a-1");
+  CAF_CHECK_EQUAL(content.data, R"({"a":1})");
+  CAF_CHECK(content.kind == data_kind::json);
+  CAF_REQUIRE(content.mail);
+  CAF_CHECK(*content.mail == (mail{"", "m", priority::high}));
+  CAF_CHECK_EQUAL(x->imported->time_ms, 1'798'761'600'123);
+  CAF_CHECK_EQUAL(x->imported->expires_at_ms, 1'801'440'000'000);
+  CAF_CHECK_EQUAL(x->key, key_of_imported({1, {2, 3}}));
+  auto plain = read(begin
+                    + R"("topics":["orders"],"type":"message","time":"2027-01-01T00:00:00Z",)"
+                      R"("encoding":"base64","data":""})");
+  CAF_REQUIRE(plain);
+  CAF_CHECK(plain->content.type.empty());
+  CAF_CHECK(plain->content.kind == data_kind::base64);
+  CAF_CHECK(!plain->content.mail);
+  CAF_CHECK_EQUAL(plain->imported->expires_at_ms, 0);
+  CAF_CHECK_EQUAL(code(read(begin
+                            + R"("topics":["t"],"time":"2027-01-01T00:00:00Z",)"
+                              R"("expires":"2027-01-02T00:00:00Z","data":1})")),
+                  "not_found");
+  for (auto rest : {R"("topics":["t"],"data":1})", R"("topics":["t"],"time":"soon","data":1})",
+                    R"("topics":["t"],"time":"2027-01-01T00:00:00Z","color":1,"data":1})"})
+    CAF_CHECK_EQUAL(code(read(begin + rest)), "invalid_event");
+  CAF_CHECK_EQUAL(code(read(R"({"topic":"t","data":1})")), "invalid_event");
+  CAF_CHECK_EQUAL(code(read(begin)), "invalid_json");
+}
 
 CAF_TEST(the content type says what POST carries) {
   auto form = [](test::field_list fields) {

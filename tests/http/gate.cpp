@@ -67,8 +67,8 @@ std::string verdict(const status& x) {
   return x ? to_string(x->code) : "yes";
 }
 
-CAF_TEST(health checks and preflights are for anybody) {
-  for (auto path : {"/healthz", "/readyz"})
+CAF_TEST(health checks and scripts and preflights are for anybody) {
+  for (auto path : {"/healthz", "/readyz", "/tidings.js"})
     CAF_CHECK(is_for_anybody(**make_request(path)));
   auto asked = make_request("/events");
   CAF_CHECK(!is_for_anybody(**asked));
@@ -200,6 +200,18 @@ CAF_TEST(who lacks a right hears whether signing in would help) {
   CAF_CHECK_EQUAL(verdict(check_admin(made(token, "root", true))), "yes");
   CAF_CHECK_EQUAL(verdict(check_admin(made(token, "bob"))), "forbidden");
   CAF_CHECK_EQUAL(verdict(check_admin(made(nobody, ""))), "unauthorized");
+}
+
+CAF_TEST(metrics are for administrators and for who has that right alone) {
+  using enum caller::way;
+  CAF_CHECK_EQUAL(verdict(check_metrics(nullptr)), "yes");
+  CAF_CHECK_EQUAL(verdict(check_metrics(made(token, "root", true))), "yes");
+  CAF_CHECK_EQUAL(verdict(check_metrics(made(token, "bob"))), "forbidden");
+  CAF_CHECK_EQUAL(verdict(check_metrics(made(nobody, ""))), "unauthorized");
+  auto scraper = std::make_shared<caller>(*made(api_key, ""));
+  scraper->metrics = true;
+  CAF_CHECK_EQUAL(verdict(check_metrics(scraper)), "yes");
+  CAF_CHECK_EQUAL(verdict(check_admin(scraper)), "forbidden");
 }
 
 } // namespace

@@ -20,7 +20,7 @@ using nlohmann::json;
 
 std::vector<errc> all_codes() {
   std::vector<errc> xs;
-  for (int i = 1; i <= static_cast<int>(errc::member_unreachable); ++i)
+  for (int i = 1; i <= static_cast<int>(errc::erased); ++i)
     xs.push_back(static_cast<errc>(i));
   return xs;
 }

@@ -82,6 +82,20 @@ CAF_TEST(topics may be given in many ways) {
   CAF_CHECK_EQUAL(key("/events?topics=a%2Cb"), "a,b"); // a topic holds no comma
 }
 
+CAF_TEST(a stream of topics carries the mailbox of who asks) {
+  auto key_for = [](std::string user) {
+    auto asked = make_request("/events?topics=orders,$mailbox/me");
+    caller by;
+    by.how = caller::way::open;
+    by.user = std::move(user);
+    (**asked).who = std::make_shared<const caller>(std::move(by));
+    auto x = parse_stream_parameters(**asked, representation::event_stream, limits, now_ms);
+    return x ? x->who->key() : std::string{to_string(x.error().code)};
+  };
+  CAF_CHECK_EQUAL(key_for("ann"), "$mailbox/ann,everyone,orders,user:ann");
+  CAF_CHECK_EQUAL(key_for(""), "unauthorized");
+}
+
 CAF_TEST(an empty or bad topic is not everything) {
   for (auto x : {"/events?topics=", "/events?topic=", "/events?topics=a,,b", "/events?topics=a,",
                  "/events?topics=,", "/topics/", "/events?topic=a,b", "/events?topic=**/a",
@@ -224,6 +238,7 @@ CAF_TEST(a page can wait) {
   for (auto x : {"wait=61s", "wait=30", "wait=", "wait=1s&reverse=true", "wait=1s&until=now"})
     CAF_CHECK_EQUAL(code(page_of("/events?"s + x)), "invalid_parameter");
   CAF_CHECK(page_of("/events?reverse=true")->page.reverse);
+  CAF_CHECK(page_of("/events?only_holders=true")->page.only_holders);
   CAF_CHECK_EQUAL(code(page_of("/events?reverse=yes")), "invalid_parameter");
 }
 

@@ -51,6 +51,14 @@ CAF_TEST(a key says whose it is and what it may do) {
   CAF_CHECK(ops->admin);
 }
 
+CAF_TEST(a key for metrics may nothing else) {
+  auto x = make({{"scraper", api_key_hash("key"), {}, {}, false, true}}).identify("key");
+  CAF_REQUIRE(x);
+  CAF_CHECK(x->metrics);
+  CAF_CHECK(!x->admin);
+  CAF_CHECK(x->publish.patterns().empty() && x->subscribe.patterns().empty());
+}
+
 CAF_TEST(everything else is refused) {
   auto hash = api_key_hash("key of the shop");
   auto keys = make({{"shop", hash, {}, {}, false}});
@@ -102,6 +110,7 @@ CAF_TEST(a change of an entry is noticed) {
   CAF_CHECK_NOT_EQUAL(changed([](auto& y) { y.publish = {}; }), before);
   CAF_CHECK_NOT_EQUAL(changed([](auto& y) { y.subscribe = {"b", "c"}; }), before);
   CAF_CHECK_NOT_EQUAL(changed([](auto& y) { y.admin = true; }), before);
+  CAF_CHECK_NOT_EQUAL(changed([](auto& y) { y.metrics = true; }), before);
 }
 
 CAF_TEST(secrets are compared in constant time) {

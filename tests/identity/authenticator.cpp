@@ -396,6 +396,117 @@ CAF_TEST(a caller stays while what let them in is configured) {
   CAF_CHECK_EQUAL(staying({}), "0000");
 }
 
+CAF_TEST(a key that is not there yet may come) {
+  auto cfg = everything();
+  cfg.keys.push_back({"provider", {}, "", "", "", "https://login.example.com/keys", ""});
+  auto x = make(cfg);
+  auto& key = shared_test_key(es256);
+  auto offer = [&](const std::string& kid, const test_key& by = shared_test_key(es256)) {
+    auto header = "{\"alg\":\""s + to_string(by.algorithm) + '"'
+                  + (kid.empty() ? "" : ",\"kid\":\"" + kid + '"') + '}';
+    return request{.cookie = "tidings="
+                             + by.token(header, "{\"exp\":" + std::to_string(now_s + 300) + '}')};
+  };
+  auto code = [](const authenticator& by, const request& from) {
+    auto who = by.authenticate(from.offered(), now_ms);
+    return std::string{who ? "good" : to_string(who.error().code)};
+  };
+  CAF_CHECK_EQUAL(code(*x, offer("new")), "keys_unavailable");
+  CAF_CHECK_EQUAL(code(*x, offer("")), "keys_unavailable");
+  CAF_CHECK_EQUAL(code(*x, offer("new", shared_test_key(hs256))), "unauthorized");
+  auto y = x->with({{"provider", {key.verifier("new")}}});
+  CAF_CHECK_EQUAL(code(*y, offer("new")), "good");
+  CAF_CHECK_EQUAL(code(*y, offer("")), "good");
+  CAF_CHECK_EQUAL(code(*y, offer("newer")), "keys_unavailable");
+  static const auto forger = make_test_key(es256);
+  CAF_CHECK_EQUAL(code(*y, offer("new", forger)), "unauthorized"); // this key is known
+  CAF_CHECK_EQUAL(verdict(*y, {.authorization = "Bearer " + token("alice")}), "token alice");
+  // Who came with a key goes with it.
+  auto who = y->authenticate(offer("new").offered(), now_ms);
+  CAF_REQUIRE(who);
+  CAF_CHECK(y->with({{"provider", {forger.verifier("b"), key.verifier("new")}}})
+              ->is_still_good(*who, now_ms));
+  CAF_CHECK(!y->with({{"provider", {forger.verifier("b")}}})->is_still_good(*who, now_ms));
+}
+
+/// Which of these topics a caller may read and, behind the bar, publish to.
+std::string permitted(const authenticator& by, const request& from) {
+  auto who = by.authenticate(from.offered(), now_ms);
+  CAF_REQUIRE(who);
+  std::string all;
+  for (auto* rights : {&who->subscribe, &who->publish}) {
+    for (auto topic : {"public:1", "team:1", "news:1", "draft:1"})
+      all += rights->permits(topic) ? topic[0] : '-';
+    all += '|';
+  }
+  return all + (who->admin ? "admin" : "");
+}
+
+auth_config with_roles() {
+  auto x = everything();
+  x.proxy_publish.clear();
+  x.user_subscribe = {"team:*"};
+  x.rights_claim = "realm_access.roles";
+  x.roles = {{"reader", {}, {"news:*"}, false},
+             {"editor", {"news:*"}, {"draft:*"}, false},
+             {"root", {}, {}, true}};
+  return x;
+}
+
+request with(const std::string& claims) {
+  return {.authorization = "Bearer " + token("alice", true, claims)};
+}
+
+request has_roles(const std::string& roles) {
+  return with(R"("realm_access":{"roles":)" + roles + '}');
+}
+
+CAF_TEST(roles add to what every user may) {
+  auto x = make(with_roles());
+  CAF_CHECK_EQUAL(permitted(*x, {}), "p---|----|");
+  CAF_CHECK_EQUAL(permitted(*x, {.authorization = "Bearer " + token("alice")}), "pt--|----|");
+  CAF_CHECK_EQUAL(permitted(*x, {.user_header = "alice", .peer_address = "10.0.0.7"}),
+                  "pt--|----|");
+  CAF_CHECK_EQUAL(permitted(*x, has_roles(R"(["reader"])")), "ptn-|----|");
+  CAF_CHECK_EQUAL(permitted(*x, has_roles(R"(["editor","reader","other"])")), "ptnd|--n-|");
+  CAF_CHECK_EQUAL(permitted(*x, has_roles(R"("root")")), "pt--|----|admin");
+  CAF_CHECK_EQUAL(permitted(*x, has_roles(R"(["other","Root","root "])")), "pt--|----|");
+}
+
+CAF_TEST(a program has no rights of users) {
+  auto x = make(with_roles());
+  CAF_CHECK_EQUAL(permitted(*x, {.api_key = shop_key}), "p---|----|");
+  CAF_CHECK_EQUAL(permitted(*x, {.authorization = "Bearer " + token("")}), "p---|----|");
+}
+
+CAF_TEST(a token that says itself what it may stays narrow) {
+  auto x = make(with_roles());
+  const std::string roles = R"("realm_access":{"roles":["editor","root"]},)";
+  CAF_CHECK_EQUAL(permitted(*x, with(roles + R"("tidings":{"subscribe":["news:1"]})")),
+                  "--n-|----|");
+  CAF_CHECK_EQUAL(permitted(*x, with(roles + R"("tidings":{})")), "pt--|----|");
+}
+
+CAF_TEST(who has a role stays while it permits the same) {
+  auto cfg = with_roles();
+  auto before = make(cfg);
+  std::vector<caller> callers;
+  for (auto& x : {has_roles(R"(["reader"])"), has_roles("[]"), with(R"("tidings":{"admin":true})")})
+    callers.push_back(*before->authenticate(x.offered(), now_ms));
+  auto staying = [&] {
+    auto after = make(cfg);
+    std::string all;
+    for (auto& who : callers)
+      all += after->is_still_good(who, now_ms) ? '1' : '0';
+    return all;
+  };
+  CAF_CHECK_EQUAL(staying(), "111");
+  cfg.roles[0].subscribe = {"news:1"};
+  CAF_CHECK_EQUAL(staying(), "011");
+  cfg.user_subscribe.clear();
+  CAF_CHECK_EQUAL(staying(), "000");
+}
+
 CAF_TEST(who signs in has never less than who does not ) {
   auto cfg = everything();
   cfg.anonymous_publish = {"form:*"};

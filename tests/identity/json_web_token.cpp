@@ -187,7 +187,7 @@ CAF_TEST(nesting is bounded) {
 CAF_TEST(reads all claims) {
   auto x = token_claims::parse(R"({"iss":"https://login.example","sub":"alice","aud":["a","b"],
     "exp":2000000000,"nbf":1999990000,"iat":1999990000.5,"jti":"t1","other":{"x":[1]},
-    "tidings":{"publish":["order:*"],"subscribe":["**"],"admin":true}})");
+    "tidings":{"publish":["order:*"],"subscribe":["**"],"admin":true,"metrics":true}})");
   CAF_REQUIRE(x);
   CAF_CHECK_EQUAL(x->issuer, "https://login.example");
   CAF_CHECK_EQUAL(x->user, "alice");
@@ -199,7 +199,7 @@ CAF_TEST(reads all claims) {
   CAF_CHECK(x->publish.permits("order:1"));
   CAF_CHECK(!x->publish.permits("order"));
   CAF_CHECK(x->subscribe.is_all());
-  CAF_CHECK(x->admin);
+  CAF_CHECK(x->admin && x->metrics);
 }
 
 CAF_TEST(what is not claimed is not granted) {
@@ -208,7 +208,31 @@ CAF_TEST(what is not claimed is not granted) {
   CAF_CHECK(x->user.empty() && x->issuer.empty() && x->audience.empty() && x->id.empty());
   CAF_CHECK(!x->not_before_ms && !x->issued_at_ms);
   CAF_CHECK(x->publish.patterns().empty() && x->subscribe.patterns().empty());
-  CAF_CHECK(!x->admin);
+  CAF_CHECK(!x->admin && !x->metrics);
+}
+
+CAF_TEST(roles stand where the configuration says) {
+  auto roles = [](const std::string& claims, std::string_view path) {
+    auto x = token_claims::parse(R"({"exp":2000000000,)" + claims + '}', path);
+    std::string all;
+    if (x)
+      for (auto& role : x->roles)
+        all += role + ';';
+    return x ? all : "refused";
+  };
+  CAF_CHECK_EQUAL(roles(R"("roles":["a","b c"])", "roles"), "a;b c;");
+  CAF_CHECK_EQUAL(roles(R"("scope":" openid  events:read ")", "scope"), "openid;events:read;");
+  CAF_CHECK_EQUAL(roles(R"("realm_access":{"roles":["a"]})", "realm_access.roles"), "a;");
+  CAF_CHECK_EQUAL(roles(R"("https://example.com/roles":["a"])", "https://example.com/roles"), "a;");
+  CAF_CHECK_EQUAL(roles(R"("access":{"my.app":{"roles":["a"]}})", "access.my.app.roles"), "a;");
+  CAF_CHECK_EQUAL(roles(R"("a":{"b":{}},"a.b":{"c":"x"})", "a.b.c"), "x;");
+  // Claims of others: what is not understood gives nothing, and spoils nothing.
+  for (auto odd : {R"("roles":7)", R"("roles":null)", R"("roles":{"a":1})", R"("roles":[1,["a"]])",
+                   R"("roles":[])", R"("roles":"")", R"("x":["a"])"})
+    CAF_CHECK_EQUAL(roles(odd, "roles"), "");
+  for (auto path : {"", ".", "roles.", ".roles", "roles.a", "roles.0"})
+    CAF_CHECK_EQUAL(roles(R"("roles":["a"])", path), "");
+  CAF_CHECK_EQUAL(roles(R"("roles":["a"],"tidings":{})", "roles"), ""); // it says so itself
 }
 
 CAF_TEST(times are numbers of this age) {
@@ -267,7 +291,8 @@ CAF_TEST(rights are lists of patterns and nothing else) {
   for (auto bad : {"", "a**", "a*b", "**:a", "a?", "a#", "a,b", " a", "a\\n", "a/../b"})
     CAF_CHECK(contains(with(R"({"publish":[")"s + bad + "\"]}"), "holds no pattern"));
   for (auto bad : {"1", "\"true\"", "null", "[]"})
-    CAF_CHECK(contains(with("{\"admin\":"s + bad + '}'), "its tidings.admin"));
+    for (auto name : {"admin", "metrics"})
+      CAF_CHECK(contains(with("{\""s + name + "\":" + bad + '}'), "its tidings."s + name));
 }
 
 CAF_TEST(the number of patterns and their length are bounded) {

@@ -60,6 +60,24 @@ CAF_TEST(reads keys from files and from the configuration) {
   CAF_CHECK(key_ring::load({})->empty());
 }
 
+CAF_TEST(published keys are exchanged and those of files stay) {
+  using enum token_algorithm;
+  auth_key provider{"provider", {}, "", "", "", "https://login.example.com/keys", ""};
+  auto ring =
+    key_ring::load({{"file", hs256, "", shared_test_key(hs256).secret_part, ""}, provider});
+  CAF_REQUIRE(ring);
+  CAF_CHECK(ring->may_change());
+  auto first = ring->with({{"provider", {shared_test_key(eddsa).verifier("a")}}});
+  CAF_CHECK_EQUAL(candidates(first, eddsa), "a ");
+  auto second = first.with({{"provider", {shared_test_key(eddsa).verifier("b")}}});
+  CAF_CHECK_EQUAL(candidates(second, eddsa), "b ");
+  CAF_CHECK_EQUAL(candidates(second, hs256, "file"), "file ");
+  CAF_CHECK(second.may_change());
+  auto only = key_ring::load({provider});
+  CAF_REQUIRE(only);
+  CAF_CHECK(!only->empty()); // there will be some
+}
+
 CAF_TEST(problems name the key and its file and never its content) {
   using enum token_algorithm;
   scratch_file weak{"too short", ".secret"};

@@ -173,13 +173,13 @@ CAF_TEST(a token that names a key we do not have is refused whoever signed it) {
     auto header = R"({"alg":"ES256","typ":"JWT","kid":")"s + kid + R"("})";
     CAF_CHECK(contains(verdict(mine.verify(shared_test_key(es256).token(header, claims(60)),
                                            caller::way::token, now_ms)),
-                       "no key is configured"));
+                       "no key is known"));
   }
 }
 
 CAF_TEST(without a key nobody is let in) {
   auto none = verifier_of({});
-  CAF_CHECK(!none.has_keys());
+  CAF_CHECK(none.keys().empty());
   CAF_CHECK(
     contains(verdict(none.verify(token(claims(60)), caller::way::token, now_ms)), "no key"));
 }
@@ -256,10 +256,11 @@ CAF_TEST(rules come from the configuration) {
   cfg.token_lifetime_max = 2s;
   cfg.query_token_lifetime_max = 3s;
   auto rules = token_rules_of(cfg);
-  CAF_CHECK_EQUAL(rules.audience, "a");
-  CAF_CHECK(rules.leeway == 1s);
-  CAF_CHECK(rules.lifetime_max == 2s);
-  CAF_CHECK(rules.query_lifetime_max == 3s);
+  CAF_REQUIRE(rules);
+  CAF_CHECK_EQUAL(rules->audience, "a");
+  CAF_CHECK(rules->leeway == 1s);
+  CAF_CHECK(rules->lifetime_max == 2s);
+  CAF_CHECK(rules->query_lifetime_max == 3s);
   CAF_CHECK(token_life_max(cfg) == 4s);
 }
 
@@ -393,6 +394,7 @@ CAF_TEST(tokens that are made here are good here) {
     body.publish = *topic_rights::parse(patterns);
     body.subscribe = topic_rights::all();
     body.admin = true;
+    body.metrics = true;
     auto text = private_key::parse(key.secret_part, algorithm)->make_token(body, "k");
     CAF_REQUIRE(text);
     token_rules rules;
@@ -405,6 +407,7 @@ CAF_TEST(tokens that are made here are good here) {
     CAF_CHECK_EQUAL(who->publish.key(), body.publish.key());
     CAF_CHECK(who->subscribe.is_all());
     CAF_CHECK(who->admin);
+    CAF_CHECK(who->metrics);
   }
   CAF_CHECK_NOT_EQUAL(random_token_id(), random_token_id());
   CAF_CHECK_EQUAL(random_token_id().size(), 32u);

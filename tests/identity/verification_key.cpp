@@ -375,6 +375,36 @@ CAF_TEST(a set gives the keys that are for the algorithm) {
     "numbers are missing or wrong"));
 }
 
+CAF_TEST(of a published set each key is for its own algorithm) {
+  using enum token_algorithm;
+  auto ed = R"("kty":"OKP","crv":"Ed25519","x":"11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwIaaPcHURo")"s;
+  auto rsa =
+    R"("kty":"RSA","e":"AQAB","n":")" + member(shared_test_key(rs256).public_part, "n") + '"';
+  auto weak = make_test_key(rs256, make_rsa(1024));
+  // What is of no use or wrong is the provider's business, and spoils nothing.
+  auto set = R"({"keys":[{"kid":"a",)" + ed + R"(},{"kid":"b",)" + rsa
+             + R"(,"use":"enc"},{"kid":"c",)" + rsa + R"(,"use":"sig","x5c":["AAAA"]},{"kid":"d",)"
+             + rsa + R"(,"alg":"PS256"},{"kid":"e","kty":"RSA","e":"AQAB","n":")"
+             + member(weak.public_part, "n") + R"("},{"kid":"f","kty":"oct","k":")"
+             + std::string(64, 'A') + R"("},{"kid":"g",)" + ed + R"(,"d":"AAAA"},{)" + rsa
+             + R"(},7,{"kty":"of the future"}]})";
+  auto ids = [&](std::optional<token_algorithm> only, const std::string& content) {
+    auto keys = verification_key::parse_published(content, only, "source", "issuer");
+    std::string all;
+    if (keys)
+      for (auto& x : *keys)
+        all += x.id() + ' ' + to_string(x.algorithm()) + ' ' + x.issuer() + ' ';
+    return keys ? all : keys.error().detail;
+  };
+  CAF_CHECK_EQUAL(ids(std::nullopt, set), "a EdDSA issuer c RS256 issuer source RS256 issuer ");
+  CAF_CHECK_EQUAL(ids(eddsa, set), "a EdDSA issuer ");
+  CAF_CHECK_EQUAL(ids(es256, set), "holds no key to check signatures with");
+  CAF_CHECK_EQUAL(ids(hs256, set), "holds no key to check signatures with");
+  CAF_CHECK_EQUAL(ids(std::nullopt, R"({"keys":[]})"), "holds no key to check signatures with");
+  for (auto bad : {"", "<html>", "[]", R"({"keys":1})", R"({"keys":[],"keys":[]})", "{"})
+    CAF_CHECK(!verification_key::parse_published(bad, std::nullopt, "source", ""));
+}
+
 CAF_TEST(keys that differ have different marks) {
   auto& key = shared_test_key(token_algorithm::eddsa);
   auto mark = key.verifier("a", "x").mark();

@@ -24,7 +24,7 @@ const model_disk::sequence& model_disk::of(uint64_t node) const {
   return i == sequences_.end() ? none : i->second;
 }
 
-origin_head model_disk::synced_head(uint64_t node) const {
+log_head model_disk::synced_head(uint64_t node) const {
   auto& x = of(node);
   if (node != self_)
     return {node, x.head.at, x.head.chain};
@@ -34,8 +34,8 @@ origin_head model_disk::synced_head(uint64_t node) const {
   return x.floor;
 }
 
-std::vector<origin_head> model_disk::synced_heads() const {
-  std::vector<origin_head> result;
+std::vector<log_head> model_disk::synced_heads() const {
+  std::vector<log_head> result;
   for (auto& [node, sequence] : sequences_)
     if (auto x = synced_head(node); x.at != origin_position{})
       result.push_back(x);
@@ -89,7 +89,7 @@ const replica& model_disk::append_own(std::string bytes) {
   return log_.back().record;
 }
 
-void model_disk::move_to(const origin_head& x) {
+void model_disk::move_to(const log_head& x) {
   auto& to = sequence_of(x.node);
   to.entries.clear();
   to.floor = x;

@@ -27,12 +27,12 @@ public:
   /// What an incarnation leaves even when all of it is forgotten.
   struct run {
     replica first; ///< without bytes
-    origin_head last;
+    log_head last;
   };
 
   struct sequence {
-    origin_head floor; ///< everything up to here has been forgotten
-    origin_head head;
+    log_head floor; ///< everything up to here has been forgotten
+    log_head head;
     std::deque<uint32_t> entries; ///< of the log, ascending
     std::vector<run> runs;        ///< ascending
   };
@@ -59,9 +59,9 @@ public:
   const sequence& of(uint64_t node) const;
 
   /// The heads that may be told: of what is synced.
-  std::vector<origin_head> synced_heads() const;
+  std::vector<log_head> synced_heads() const;
 
-  origin_head synced_head(uint64_t node) const;
+  log_head synced_head(uint64_t node) const;
 
   /// Whether `x` directly continues what is there.
   bool continues(uint64_t node, const replica& x) const;
@@ -76,7 +76,7 @@ public:
   const replica& append_own(std::string bytes);
 
   /// Moves the head without the records before it.
-  void move_to(const origin_head& x);
+  void move_to(const log_head& x);
 
   /// Takes the records after `after` out of a sequence.
   std::vector<replica> take_out(uint64_t node, const origin_position& after);
@@ -94,7 +94,7 @@ public:
 
   struct reading {
     std::vector<replica> records;
-    std::optional<origin_head> forgotten;
+    std::optional<log_head> forgotten;
   };
 
   reading read(uint64_t node, const origin_position& after, const origin_position& up_to,

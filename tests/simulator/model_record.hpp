@@ -6,9 +6,6 @@
 
 namespace tidings::simulator {
 
-using cluster::origin_head;
-using cluster::replica;
-
 constexpr size_t nodes_max = 5; ///< named 1 to 5
 
 /// A node that loses its disk comes back with another id. The last digit says which node it is.

@@ -111,7 +111,7 @@ bool simulation::told_of_gap(const reader& x, uint64_t node) const {
 bool simulation::converged() const {
   auto& first = nodes_[1];
   // Who has forgotten the record at its head does not know the chain.
-  auto same = [](const cluster::origin_head& x, const cluster::origin_head& y) {
+  auto same = [](const log_head& x, const log_head& y) {
     return x.node == y.node && x.at == y.at && !cluster::forks(x, y);
   };
   return std::all_of(members_.begin(), members_.end(), [&](uint64_t node) {

@@ -5,12 +5,6 @@
 // Connections: in order or cut, half open, replaced, one way only.
 namespace tidings::simulator {
 
-namespace {
-
-constexpr size_t congested_from = 24;
-
-} // namespace
-
 int64_t simulation::latency_us() {
   return dice_.chance(98) ? dice_.between(50, latency_max_us_) : dice_.between(50, 400'000);
 }
@@ -81,13 +75,7 @@ void simulation::deliver(size_t connection, size_t number) {
   } else if (auto stop = std::get_if<cluster::stop>(&what)) {
     to.wanted.erase(stop->node);
   }
-  auto& core = *nodes_[node].core;
-  core.receive(link, std::move(what));
-  auto& out = x.sides[1 - number].inbox;
-  if (dice_.chance(5))
-    core.set_congested(link, out.size() > congested_from);
-  else if (out.size() <= congested_from)
-    core.set_congested(link, false);
+  nodes_[node].core->receive(link, std::move(what));
   perform(node);
 }
 

@@ -34,7 +34,7 @@ void simulation::commit(uint64_t node) {
     if (y.asked == level::quorum)
       x.waiting.push_back(value);
   }
-  std::vector<origin_head> changed;
+  std::vector<log_head> changed;
   if (x.disk.synced() != synced_before)
     result.changed.insert(x.id());
   for (auto origin : result.changed)

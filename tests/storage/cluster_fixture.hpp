@@ -81,8 +81,8 @@ struct member : mailbox_fixture {
   }
 
   /// All records of a node, chunk by chunk.
-  std::vector<travelling_record> records_of(uint64_t node, size_t bytes_max = 1 << 20) const {
-    std::vector<travelling_record> all;
+  std::vector<replica> records_of(uint64_t node, size_t bytes_max = 1 << 20) const {
+    std::vector<replica> all;
     for (origin_position at;;) {
       auto x = chunk(node, at, bytes_max);
       for (auto& record : x.records) {
@@ -95,10 +95,10 @@ struct member : mailbox_fixture {
   }
 
   /// Entries of what another node was sent; they wait to be appended.
-  std::vector<log_entry> admit(uint64_t node, const std::vector<travelling_record>& records) {
+  std::vector<log_entry> admit(uint64_t node, const std::vector<replica>& records) {
     std::vector<std::string> bodies;
     for (auto& x : records)
-      bodies.push_back(x.body);
+      bodies.push_back(x.bytes);
     auto entries = store->admit(node, bodies);
     if (!entries)
       throw std::runtime_error(entries.error().detail);

@@ -1,8 +1,8 @@
 #define CAF_SUITE forgetting
 
-#include "storage/forgetting.hpp"
+#include "storage/upkeep/forgetting.hpp"
 
-#include "storage/due_collector.hpp"
+#include "storage/upkeep/due_collector.hpp"
 
 #include <caf/test/dsl.hpp>
 

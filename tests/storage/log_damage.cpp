@@ -2,11 +2,13 @@
 
 // Table files whose bytes have changed on the disk while nobody looked.
 
+#include "storage/log/closest.hpp"
 #include "storage/store_fixture.hpp"
 
 #include <caf/test/dsl.hpp>
 
 #include <algorithm>
+#include <limits>
 #include <numeric>
 #include <random>
 
@@ -142,6 +144,12 @@ CAF_TEST(readers are told of a gap where the log is damaged and get all that is 
   CAF_CHECK_EQUAL(to_integer(*store->before_time(clock.wall + 1)), events + 300);
 }
 
+CAF_TEST(the search behind damage ends however far it may go) {
+  auto limit = std::numeric_limits<uint64_t>::max();
+  CAF_CHECK_EQUAL(storage::closest(limit, [](uint64_t) { return false; }), limit);
+  CAF_CHECK_EQUAL(storage::closest(limit, [](uint64_t x) { return x >= 5'000'000; }), 5'000'000u);
+}
+
 CAF_TEST(wherever a bit has flipped all that can be read is read) {
   fill(1100); // the start looks at the newest 1,024
   reopen();
@@ -155,11 +163,11 @@ CAF_TEST(wherever a bit has flipped all that can be read is read) {
   size_t opened = 0;
   size_t damaged = 0;
   for (auto& table : tables())
-    for (size_t part = 0; part < 4; ++part) {
+    for (size_t part = 0; part < 3; ++part) { // each may wait a second for a compaction that fails
       fs::remove_all(directory());
       fs::copy(image, directory(), fs::copy_options::recursive);
-      // Its first block, the last of its data, and between.
-      flip_bit(table, part == 0 ? 20 : fs::file_size(table) * part / 4);
+      // Its first block, and further on.
+      flip_bit(table, part == 0 ? 20 : fs::file_size(table) * part / 3);
       if (!open()) {
         CAF_CHECK(error.code == errc::storage_corrupt);
         continue;

@@ -1,7 +1,7 @@
 #define CAF_SUITE mailbox
 
-#include "storage/due_collector.hpp"
 #include "storage/mailbox_fixture.hpp"
+#include "storage/upkeep/due_collector.hpp"
 
 #include <caf/test/dsl.hpp>
 
@@ -237,6 +237,33 @@ CAF_TEST(a change of state is there after a restart and after a kill) {
     maintain();
   }
   CAF_CHECK_EQUAL(stored(), "/4 ada/1 ada/3 ada/4 bob/1 bob/2 bob/3");
+}
+
+CAF_TEST(what users have done is listed by user and item) {
+  CAF_REQUIRE(open());
+  send({"ada", "bob"});
+  send_to_everyone();
+  send({"bob"});
+  change("ada", 1, item_state::dismissed); // gone with its entry
+  change("ada", 2, item_state::dismissed);
+  change("bob", 1, item_state::seen);
+  change("bob", 2, item_state::archived);
+  auto show = [](const mailbox_marks& x) {
+    std::string out;
+    for (auto& mark : x.found)
+      out +=
+        mark.user + std::to_string(to_integer(mark.entry.item)) + to_string(mark.entry.state) + ' ';
+    return out;
+  };
+  auto all = store->marks({}, lsn{}, 100);
+  CAF_REQUIRE(all);
+  CAF_CHECK_EQUAL(show(*all), "ada2dismissed bob1seen bob2archived ");
+  CAF_CHECK(all->end_reached);
+  auto first = store->marks({}, lsn{}, 2);
+  CAF_CHECK(!first->end_reached);
+  auto rest = store->marks(first->user, first->item, 2);
+  CAF_CHECK_EQUAL(show(*first) + show(*rest), show(*all));
+  CAF_CHECK(rest->end_reached);
 }
 
 CAF_TEST(one event can change many) {
@@ -487,6 +514,17 @@ CAF_TEST(what a user has dismissed is gone from the topic of that user for every
   check();
   maintain();
   check();
+}
+
+CAF_TEST(an item can be shown without the users who have done with it) {
+  CAF_REQUIRE(open());
+  send_to({"news", user_topic("ada"), user_topic("bob"), user_topic("eve")});
+  change("bob", 1, item_state::dismissed);
+  auto all = read({});
+  CAF_CHECK_EQUAL(all.records.at(0).topics.size(), 4u);
+  auto held = read({}, 0, [](read_request& x) { x.only_holders = true; });
+  CAF_CHECK_EQUAL(held.records.at(0).topics,
+                  (std::vector<std::string>{"news", user_topic("ada"), user_topic("eve")}));
 }
 
 CAF_TEST(only items that went to the user are passed over) {

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "storage/keys.hpp"
+#include "storage/start/store_opening.hpp"
 #include "storage/store_fixture.hpp"
-#include "storage/store_opening.hpp"
 
 #include <algorithm>
 #include <memory>

@@ -3,7 +3,7 @@
 // Stores that older versions have written, as they are on disk, must be readable for ever.
 
 #include "storage/cluster_fixture.hpp"
-#include "storage/identity_file.hpp"
+#include "storage/start/identity_file.hpp"
 #include "support/source_path.hpp"
 
 #include <caf/test/dsl.hpp>
@@ -80,7 +80,7 @@ struct fixture : mailbox_fixture {
     other.send({"eve"});
     std::vector<std::string> bodies;
     for (auto& record : other.records_of(other.id()))
-      bodies.push_back(record.body);
+      bodies.push_back(record.bytes);
     auto entries = store->admit(other.id(), bodies);
     if (!entries || store->append(*entries, true))
       throw std::runtime_error("the records of the other node are not taken over");

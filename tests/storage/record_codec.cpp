@@ -1,6 +1,6 @@
 #define CAF_SUITE record_codec
 
-#include "storage/record_codec.hpp"
+#include "storage/log/record_codec.hpp"
 
 #include "tidings/bytes.hpp"
 

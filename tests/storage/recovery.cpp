@@ -1,11 +1,11 @@
 #define CAF_SUITE recovery
 
 #include "storage/files.hpp"
-#include "storage/identity_file.hpp"
 #include "storage/rocksdb_event_store.hpp"
-#include "storage/schema.hpp"
+#include "storage/start/identity_file.hpp"
+#include "storage/start/schema.hpp"
+#include "storage/start/watermark_file.hpp"
 #include "storage/store_fixture.hpp"
-#include "storage/watermark_file.hpp"
 
 #include <caf/test/dsl.hpp>
 

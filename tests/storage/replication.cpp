@@ -3,7 +3,7 @@
 // Several stores that take over each other's records.
 
 #include "storage/cluster_fixture.hpp"
-#include "storage/record_codec.hpp"
+#include "storage/log/record_codec.hpp"
 #include "support/source_path.hpp"
 
 #include <caf/test/dsl.hpp>
@@ -28,10 +28,10 @@ uint64_t first_seed() {
   return seed;
 }
 
-std::vector<std::string> bodies_of(const std::vector<travelling_record>& xs) {
+std::vector<std::string> bodies_of(const std::vector<replica>& xs) {
   std::vector<std::string> bodies;
   for (auto& x : xs)
-    bodies.push_back(x.body);
+    bodies.push_back(x.bytes);
   return bodies;
 }
 
@@ -131,7 +131,7 @@ CAF_TEST(records are the same on every node) {
     CAF_REQUIRE_EQUAL(here.size(), 3u);
     CAF_REQUIRE_EQUAL(there.size(), 3u);
     for (size_t i = 0; i < 3; ++i) {
-      CAF_CHECK(here[i].body == there[i].body);
+      CAF_CHECK(here[i].bytes == there[i].bytes);
       CAF_CHECK(here[i].chain != 0 && here[i].chain == there[i].chain);
       CAF_CHECK(here[i].at == there[i].at);
     }
@@ -150,7 +150,7 @@ CAF_TEST(a chunk has about as many bytes as asked for and at least one record) {
   auto one = a.chunk(a.id(), {}, 1);
   CAF_CHECK_EQUAL(one.records.size(), 1u);
   CAF_CHECK(!one.end_reached);
-  auto size = one.records[0].body.size();
+  auto size = one.records[0].bytes.size();
   auto some = a.chunk(a.id(), one.records[0].at, 3 * size);
   CAF_CHECK_EQUAL(some.records.size(), 3u);
   auto bounded = a.chunk(a.id(), {}, 1 << 20, {a.store->incarnation(), 7});
@@ -258,12 +258,12 @@ CAF_TEST(what was admitted and dismissed comes again) {
   auto records = a.records_of(a.id());
   (void)b.admit(a.id(), {records[0], records[1]});
   // The next follows on what waits.
-  auto later = b.store->admit(a.id(), std::vector{records[2].body});
+  auto later = b.store->admit(a.id(), std::vector{records[2].bytes});
   CAF_CHECK(static_cast<bool>(later));
-  auto again = b.store->admit(a.id(), std::vector{records[0].body});
+  auto again = b.store->admit(a.id(), std::vector{records[0].bytes});
   CAF_CHECK(!again);
   b.store->dismiss_admitted();
-  CAF_CHECK(!b.store->admit(a.id(), std::vector{records[2].body}));
+  CAF_CHECK(!b.store->admit(a.id(), std::vector{records[2].bytes}));
   b.pull_all(a);
   CAF_CHECK(a.heads() == b.heads());
 }
@@ -421,7 +421,7 @@ CAF_TEST(what is not known any more is told and the rest goes on) {
   auto before = b.store->cursor_at(b.store->last());
   CAF_REQUIRE(!b.store->append_forgotten({a.id(), {first, 4}, 0}));
   CAF_CHECK((b.head_of(a.id()).at == origin_position{first, 4}));
-  CAF_CHECK(!b.store->admit(a.id(), std::vector{records[2].body}));
+  CAF_CHECK(!b.store->admit(a.id(), std::vector{records[2].bytes}));
   auto twice = to_integer(b.store->last());
   CAF_CHECK(!b.store->append_forgotten({a.id(), {first, 3}, 0})); // known already
   CAF_CHECK_EQUAL(to_integer(b.store->last()), twice);
@@ -573,7 +573,7 @@ CAF_TEST(what a node has lost comes back from the others) {
   CAF_CHECK(bodies_of(a.records_of(a.id())) == bodies_of(b.records_of(a.id())));
   // What it would take over now comes too late.
   auto old = b.records_of(a.id());
-  CAF_CHECK(!a.store->admit(a.id(), std::vector{old[2].body}));
+  CAF_CHECK(!a.store->admit(a.id(), std::vector{old[2].bytes}));
 }
 
 CAF_TEST(records of a store of schema 2 travel without a chain) {

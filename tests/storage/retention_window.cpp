@@ -1,6 +1,6 @@
 #define CAF_SUITE retention_window
 
-#include "storage/retention_window.hpp"
+#include "storage/upkeep/retention_window.hpp"
 
 #include <caf/test/dsl.hpp>
 

@@ -86,6 +86,19 @@ CAF_TEST(the time of records never runs backwards) {
   CAF_CHECK_EQUAL(append_one(*store, make_entry("t", "")).time_ms, before);
 }
 
+CAF_TEST(a time that a record brings along stays and its key counts from now) {
+  CAF_REQUIRE(open());
+  fill(3);
+  auto x = make_entry("t", "old");
+  x.content.time_ms = clock.wall - 100 * day_ms;
+  x.key = "k";
+  CAF_CHECK_EQUAL(append_one(*store, x).time_ms, clock.wall - 100 * day_ms);
+  CAF_CHECK_EQUAL(to_integer(*store->before_time(clock.wall)), 0u); // it came now
+  CAF_CHECK((*store->find_key("k", clock.wall + hour_ms)).has_value());
+  CAF_REQUIRE(reopen());
+  CAF_CHECK_EQUAL(read({}).records.size(), 4u);
+}
+
 CAF_TEST(ephemeral entries take the place of the record before them and are not stored) {
   CAF_REQUIRE(open());
   std::vector<log_entry> xs{make_entry("t", "a"), make_entry("t", "b"), make_entry("t", "c")};
@@ -185,6 +198,22 @@ CAF_TEST(a key is known for its window and over a restart) {
   auto end = clock.wall + settings.idempotency_window.count();
   CAF_CHECK(store->find_key("app:k", end - 1)->has_value());
   CAF_CHECK(!store->find_key("app:k", end)->has_value());
+}
+
+CAF_TEST(many keys are found to be free at once) {
+  CAF_REQUIRE(open());
+  CAF_CHECK(store->is_free("a", "z"));
+  auto x = make_entry("t", "1");
+  x.key = "m";
+  append_one(*store, x);
+  for (auto round = 0; round < 2; ++round) {
+    CAF_CHECK(store->is_free("a", "l"));
+    CAF_CHECK(store->is_free("m1", "z"));
+    CAF_CHECK(!store->is_free("a", "m"));
+    CAF_CHECK(!store->is_free("m", "m"));
+    CAF_CHECK(!store->is_free("a", "z"));
+    CAF_REQUIRE(reopen());
+  }
 }
 
 CAF_TEST(what is said to be the last is there already) {

@@ -1,10 +1,10 @@
 #define CAF_SUITE small_files
 
 #include "storage/files.hpp"
-#include "storage/identity_file.hpp"
-#include "storage/schema.hpp"
+#include "storage/start/identity_file.hpp"
+#include "storage/start/schema.hpp"
+#include "storage/start/watermark_file.hpp"
 #include "storage/store_fixture.hpp"
-#include "storage/watermark_file.hpp"
 
 #include <caf/test/dsl.hpp>
 

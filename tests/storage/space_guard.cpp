@@ -1,6 +1,6 @@
 #define CAF_SUITE space_guard
 
-#include "storage/space_guard.hpp"
+#include "storage/upkeep/space_guard.hpp"
 
 #include "storage/store_fixture.hpp"
 
@@ -91,6 +91,19 @@ CAF_TEST(the disk is looked at four times a second at most) {
     clock.advance(1);
   }
   CAF_CHECK_EQUAL(asked, 4);
+}
+
+CAF_TEST(a fast writer does not outrun the look at the disk) {
+  auto guard = make(160 * mebibyte);
+  disk.free = 200 * mebibyte;
+  uint64_t written = 0;
+  while (!guard.check(false, written)) {
+    CAF_REQUIRE(disk.free > 140 * mebibyte);
+    written += mebibyte;
+    disk.free -= mebibyte;
+  }
+  CAF_CHECK(!guard.check(true, written));
+  CAF_CHECK_EQUAL(asked, 6);
 }
 
 CAF_TEST(a quota is a full disk however much is free) {

@@ -1,10 +1,10 @@
 #define CAF_SUITE store_reader
 
-#include "storage/store_reader.hpp"
+#include "storage/log/store_reader.hpp"
 
-#include "storage/maintenance.hpp"
+#include "storage/start/store_opening.hpp"
 #include "storage/store_fixture.hpp"
-#include "storage/store_opening.hpp"
+#include "storage/upkeep/maintenance.hpp"
 
 #include <caf/test/dsl.hpp>
 

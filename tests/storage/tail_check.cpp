@@ -1,8 +1,8 @@
 #define CAF_SUITE tail_check
 
-#include "storage/tail_check.hpp"
+#include "storage/start/tail_check.hpp"
 
-#include "storage/record_codec.hpp"
+#include "storage/log/record_codec.hpp"
 
 #include <caf/test/dsl.hpp>
 

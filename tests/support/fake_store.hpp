@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -17,6 +18,7 @@ class fake_store : public event_store {
 public:
   std::vector<record> records;
   std::map<std::string, key_entry> keys;
+  mutable size_t key_lookups = 0;
   size_t appends = 0;
   size_t syncs = 0;
   bool member = false;
@@ -120,9 +122,15 @@ public:
     return fail_sync;
   }
 
-  result<std::optional<key_entry>> find_key(std::string_view key, int64_t) override {
+  result<std::optional<key_entry>> find_key(std::string_view key, int64_t) const override {
+    ++key_lookups;
     auto i = keys.find(std::string{key});
     return i == keys.end() ? std::optional<key_entry>{} : std::optional{i->second};
+  }
+
+  bool is_free(std::string_view first, std::string_view last) const override {
+    auto next = keys.lower_bound(std::string{first});
+    return next == keys.end() || next->first > last;
   }
 
   status check_space(bool for_upkeep) override {
@@ -207,6 +215,18 @@ public:
     return found;
   }
 
+  result<mailbox_marks> marks(std::string_view user, lsn item, size_t limit) const override {
+    mailbox_marks out;
+    auto at = entries.upper_bound({std::string{user}, item});
+    for (; at != entries.end() && out.found.size() < limit; ++at) {
+      std::tie(out.user, out.item) = at->first;
+      if (!out.user.empty() && at->second.state != item_state::unread)
+        out.found.push_back({out.user, at->second});
+    }
+    out.end_reached = at == entries.end();
+    return out;
+  }
+
   status read_records(std::span<const lsn> positions, int64_t now,
                       record_visitor& to) const override {
     if (fail_mailbox)
@@ -249,7 +269,8 @@ private:
   void report(const record& x, record_visitor& to) const {
     auto at = cursor_at(x.position);
     std::vector<std::string_view> topics{x.content.topics.begin(), x.content.topics.end()};
-    to.on_missing({x.position, &at, gap_reason::expired, topics});
+    to.on_missing(
+      {x.position, &at, gap_reason::expired, topics, x.time_ms, x.content.expires_at_ms});
   }
 
   void put(const std::string& user, const mailbox_entry& x) {

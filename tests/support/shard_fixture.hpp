@@ -100,6 +100,7 @@ public:
     env.head = store.last();
     env.head_at = store.cursor_at(store.last());
     env.stats = stats;
+    env.ended = ended;
     env.clock = &clock;
     env.post = [this](std::function<void()> f) { posted.push_back(std::move(f)); };
     aut = std::make_unique<shard>(std::move(env));
@@ -225,6 +226,14 @@ public:
     // nop
   }
 
+  void read_marks(marks_query, std::function<void(result<mailbox_page>)>) override {
+    // nop
+  }
+
+  void plan_erasure(erasure_order, std::function<void(result<erasure_plan>)>) override {
+    // nop
+  }
+
   void change_mailbox(mailbox_order, std::function<void(result<mailbox_outcome>)>) override {
     // nop
   }
@@ -241,6 +250,30 @@ public:
     // nop
   }
 
+  void list_presence(presence_query, std::function<void(result<presence_page>)>) override {
+    // nop
+  }
+
+  void follow_presence(presence_interest x) override {
+    followed.push_back(std::move(x));
+  }
+
+  void report_presence(presence_step x) override {
+    came_and_went.push_back(std::move(x));
+  }
+
+  void hold_backup(std::function<void(result<backup_listing>)>) override {
+    // nop
+  }
+
+  void read_backup(backup_piece, std::function<void(result<std::string>)>) override {
+    // nop
+  }
+
+  void end_backup(uint64_t, std::function<void(result<bool>)>) override {
+    // nop
+  }
+
   void change_members(cluster::change_request,
                       std::function<void(result<cluster::change_outcome>)>) override {
     // nop
@@ -254,6 +287,7 @@ public:
   still_clock clock{1'000'000};
   fake_store store;
   std::shared_ptr<statistics> stats = std::make_shared<statistics>();
+  std::shared_ptr<ended_streams> ended = std::make_shared<ended_streams>();
   std::deque<std::function<void()>> posted;
   std::deque<pending_read> reads;
   std::unique_ptr<shard> aut;
@@ -261,6 +295,8 @@ public:
   std::vector<std::unique_ptr<owner>> owners;
   uint64_t last_id = 0;
   int announced = 0;
+  std::vector<presence_interest> followed;
+  std::vector<presence_step> came_and_went;
 };
 
 } // namespace tidings

@@ -1,7 +1,6 @@
-import { follow } from "./live.js";
+import { Tidings } from "./tidings.js";
 
 const STATES = {
-  unsupported: "This browser has no real-time updates: reload to see what is new",
   connecting: "Connecting...",
   connected: "Connected -- real-time updates active",
   disconnected: "Disconnected -- reconnecting...",
@@ -203,13 +202,9 @@ edit(null);
 load();
 const session = await ask("GET", "/session");
 find("user").textContent = session.user;
-follow(session.stream, {
-  listeners: {
-    activity_saved: (activity) => receive(() => saved(activity)),
-    activity_deleted: (activity) => receive(() => removed(activity)),
-  },
-  onState: showState,
-  onMissing: load,
-  // Whoever is signed out by now is led to the sign-in by `ask`. An app that does not answer is asked again later.
-  onRefused: () => ask("GET", "/session").then(() => true, () => true),
-});
+// The cookie says who asks. When the broker does not believe it any more, the app is asked, which leads to the sign-in.
+const tidings = new Tidings({ url: session.broker, token: () => ask("GET", "/session").then(() => "") });
+tidings.addEventListener("state", () => showState(tidings.state));
+showState(tidings.state);
+const changes = { activity_saved: saved, activity_deleted: removed };
+tidings.subscribe(`user:${session.user}`, ({ type, data }) => receive(() => changes[type]?.(data)), load);

@@ -21,11 +21,11 @@ struct node : membership_keeper::host {
     questions::continuation then;
   };
 
-  std::vector<cluster::member_state> others() const override {
+  std::vector<cluster::member_progress> others() const override {
     return peers;
   }
 
-  std::vector<cluster::origin_head> heads() const override {
+  std::vector<log_head> heads() const override {
     return {{1, {1, 5}, 0}};
   }
 
@@ -66,7 +66,7 @@ struct node : membership_keeper::host {
     return x;
   }
 
-  std::vector<cluster::member_state> peers{{"b", true, heads()}, {"c", true, heads()}};
+  std::vector<cluster::member_progress> peers{{"b", true, heads()}, {"c", true, heads()}};
   std::vector<question> asked;
   std::optional<membership> kept;
   std::vector<uint64_t> adopted;

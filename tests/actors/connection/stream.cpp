@@ -244,6 +244,64 @@ CAF_TEST(every way to cut a socket short within one commit) {
   }
 }
 
+CAF_TEST(what a stream has come to is known when it is over) {
+  auto& x = open({"a"});
+  publish("a", "1");
+  publish("b", "2");
+  clock.now += 3'000;
+  x.content->end(end_reason::max_age);
+  auto page = ended->list({});
+  CAF_REQUIRE_EQUAL(page.found.size(), 1u);
+  auto& one = page.found.front();
+  CAF_CHECK_EQUAL(one.reason, "max_age");
+  CAF_CHECK_EQUAL(one.topics, "a");
+  CAF_CHECK_EQUAL(one.events, 1u);
+  CAF_CHECK_EQUAL(one.ended_ms - one.since_ms, 3'000);
+  CAF_CHECK(one.began == lsn{0});
+  CAF_CHECK(one.position == lsn{2});
+}
+
+CAF_TEST(a stream has come as far as its socket took events whole) {
+  const std::string large(60, '3');
+  for (size_t room = 0; room < 500; room += 7) {
+    auto& x = open({"a"});
+    auto begin = to_integer(store.last());
+    sink(x).room = room;
+    commit(append({{"a", "1"}, {"a", "2"}, {"a", large}}));
+    publish("a", "4");
+    x.content->on_gone(true);
+    auto last = ended->list({0, 1}).found.front();
+    size_t whole = 0;
+    for (auto& data : {std::string{"1"}, std::string{"2"}, large, std::string{"4"}})
+      whole += sink(x).count("data: " + data + "\n\n");
+    CAF_CHECK_EQUAL(to_integer(last.position), begin + whole);
+    CAF_CHECK_EQUAL(last.reason, "connection_lost");
+  }
+}
+
+CAF_TEST(what was read from the log and not taken has not been reached) {
+  publish("a", std::string(60, '1'));
+  publish("a", std::string(60, '2'));
+  auto& x = open({"a"}, from_earliest{});
+  sink(x).room = 150;
+  answer_read();
+  CAF_CHECK_EQUAL(std::string{x.content->info().state}, "blocked");
+  CAF_CHECK(x.content->info().position == lsn{0});
+  sink(x).room = SIZE_MAX;
+  x.content->on_writable();
+  settle();
+  CAF_CHECK(x.content->info().position == lsn{2});
+}
+
+CAF_TEST(what was about to be sent when the client left has not been reached) {
+  auto& x = open({"a"});
+  publish("a", "1");
+  aut->on_commit({append({{"b", "2"}, {"a", "3"}}), {}}); // and not sent yet
+  x.content->on_gone(false);
+  CAF_CHECK(ended->list({}).found.front().position == lsn{2});
+  settle();
+}
+
 CAF_TEST(readers that stop in the middle of a large event share its bytes) {
   auto& one = open({"a"});
   auto& other = open({"a"});
@@ -274,6 +332,20 @@ CAF_TEST(a reader that fell out of memory is fed from the log) {
   answer_read();
   publish("a", "7");
   CAF_CHECK_EQUAL(data(x), "1234567");
+}
+
+CAF_TEST(what has been erased is not sent from memory) {
+  auto& x = open({"a"});
+  sink(x).room = 0;
+  publish("a", "1");
+  publish("a", "2");
+  publish(std::string{erasure_topic}, "");
+  sink(x).room = SIZE_MAX;
+  x.content->on_writable();
+  CAF_CHECK_EQUAL(data(x), "");
+  CAF_CHECK_EQUAL(reads.size(), 1u); // the log knows what is left
+  answer_read();
+  CAF_CHECK_EQUAL(data(x), "12");
 }
 
 CAF_TEST(nothing is read for a reader that takes nothing) {

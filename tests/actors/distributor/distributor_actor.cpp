@@ -43,6 +43,7 @@ shard_actor::behavior_type recording_shard(shard_actor::pointer,
     [](const caller_judge&) {},
     [](trouble_atom, const std::string&) {},
     [](const config_ptr&) {},
+    [](const presence_watch&) {},
   };
 }
 

@@ -68,5 +68,44 @@ CAF_TEST(what a stream begins with has its bound too) {
   CAF_CHECK(found.text.size() < 6000);
 }
 
+CAF_TEST(an imported item is found by the id that it had) {
+  event_id old{77, {1, 2}};
+  mailbox_lookup what{"ada", {old.to_string(false)}};
+  CAF_CHECK(mailbox_reader{store}.look_up(what, store.now_ms)->named.empty());
+  store.keys[key_of_imported(old)].position = lsn{4};
+  CAF_CHECK(mailbox_reader{store}.look_up(what, store.now_ms)->named == std::vector<lsn>{lsn{4}});
+}
+
+CAF_TEST(what users have done is told page by page) {
+  for (auto user : {"ada", "bob"})
+    for (uint64_t i = 1; i <= 3; ++i) {
+      mailbox_entry entry{lsn{i}};
+      entry.shared = true;
+      entry.state = i == 1 ? item_state::unread : item_state::dismissed;
+      store.entries[{user, lsn{i}}] = entry;
+    }
+  std::string told;
+  marks_query what;
+  what.limit = 3;
+  for (auto pages = 1;; ++pages) {
+    auto found = mailbox_reader{store}.read_marks(what);
+    CAF_REQUIRE(found);
+    auto json = nlohmann::json::parse(found->text);
+    for (auto& x : json["changes"]) {
+      auto at = store.find(*event_id::parse(x["item"].get<std::string>()));
+      told += x["user"].get<std::string>() + std::to_string(to_integer(*at))
+              + x["state"].get<std::string>() + ' ';
+    }
+    if (json["next"].is_null()) {
+      CAF_CHECK_EQUAL(pages, 2);
+      break;
+    }
+    CAF_REQUIRE_EQUAL(json["next"], "bob,2");
+    what.user = "bob";
+    what.item = lsn{2};
+  }
+  CAF_CHECK_EQUAL(told, "ada2dismissed ada3dismissed bob2dismissed bob3dismissed ");
+}
+
 CAF_TEST_FIXTURE_SCOPE_END
 ()

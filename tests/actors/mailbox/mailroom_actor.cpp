@@ -24,6 +24,7 @@ reader_actor::behavior_type test_reader(reader_actor::pointer, fake_store* store
     [](const page_request&) { return page{}; },
     [](const topics_request&) { return topic_summaries{}; },
     [](const mailbox_query&) { return mailbox_page{}; },
+    [](const marks_query&) { return mailbox_page{}; },
     [=](const mailbox_lookup& x) {
       *entries_max = x.entries_max;
       auto listing = std::make_shared<mailbox_listing>();
@@ -35,6 +36,7 @@ reader_actor::behavior_type test_reader(reader_actor::pointer, fake_store* store
       std::sort(listing->named.begin(), listing->named.end());
       return listing;
     },
+    [](const erasure_order&) { return erasure_plan{}; },
   };
 }
 

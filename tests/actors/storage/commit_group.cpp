@@ -2,9 +2,11 @@
 
 #include "actors/storage/commit_group.hpp"
 
-#include "support/fake_store.hpp"
+#include "support/erasing_store.hpp"
 
 #include <caf/test/dsl.hpp>
+
+#include <algorithm>
 
 using namespace tidings;
 
@@ -285,6 +287,54 @@ CAF_TEST(what the cluster does not allow is refused) {
   CAF_CHECK_EQUAL(code_of(durability::quorum, true), "taken"); // nothing is stored anyway
   gate.majority_linked = true;
   CAF_CHECK_EQUAL(code_of(durability::quorum, false), "taken");
+}
+
+CAF_TEST(an import does not bring back what has been erased) {
+  erasing_store erased;
+  erased.gone = 1; // the first topic
+  erased.erased_ms = 100;
+  commit_group into{erased,
+                    {.events_max = 4, .bytes_max = 1000, .idempotency_window = milliseconds{1000}}};
+  auto imported = [](std::vector<std::string> topics, int64_t time_ms) {
+    auto x = item("", "x");
+    x.retention.resize(topics.size());
+    x.retention.back().events_max = 7;
+    x.what.content.topics = std::move(topics);
+    x.what.imported = {time_ms, 0};
+    return x;
+  };
+  auto asked = request({imported({"a"}, 99), imported({"a", "b"}, 99), imported({"a"}, 100)});
+  into.add(asked, 0);
+  into.commit();
+  CAF_REQUIRE(asked->items[0].outcome.refused);
+  CAF_CHECK(asked->items[0].outcome.refused->code == errc::erased);
+  CAF_CHECK(!asked->items[1].outcome.refused);
+  CAF_CHECK(!asked->items[2].outcome.refused);
+  CAF_REQUIRE_EQUAL(erased.records.size(), 2u);
+  CAF_CHECK(erased.records[0].content.topics == std::vector<std::string>{"b"});
+  CAF_CHECK(erased.records[1].content.topics == std::vector<std::string>{"a"});
+}
+
+CAF_TEST(events of another broker are looked up only if some of them may be there) {
+  auto take = [this](uint64_t first, uint64_t last) {
+    std::vector<publish_item> items;
+    for (auto i = first; i <= last; ++i) {
+      auto x = item("a", "x", key_of_imported({7, {1, i}}), 0);
+      x.what.imported = {100, 0};
+      items.push_back(std::move(x));
+    }
+    auto asked = request(std::move(items));
+    group.add(asked, 0);
+    group.commit();
+    return std::count_if(asked->items.begin(), asked->items.end(),
+                         [](auto& x) { return x.outcome.duplicate; });
+  };
+  CAF_CHECK_EQUAL(take(1, 40), 0);
+  CAF_CHECK_EQUAL(take(41, 80), 0);
+  CAF_CHECK_EQUAL(store.key_lookups, 0u);
+  CAF_CHECK_EQUAL(take(80, 100), 1);
+  CAF_CHECK_EQUAL(take(1, 100), 100);
+  CAF_CHECK_EQUAL(store.records.size(), 100u);
 }
 
 CAF_TEST(a group is full by events or by bytes) {

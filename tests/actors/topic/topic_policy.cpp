@@ -98,6 +98,28 @@ CAF_TEST(an event of several topics is stored if one of them stores and lives
   CAF_CHECK_EQUAL(x.what.content.expires_at_ms, 1100);
 }
 
+CAF_TEST(an imported event keeps its end unless the topic allows less) {
+  config cfg;
+  cfg.topic.push_back(rule("a"));
+  cfg.topic[0].rate_per_second = 1;
+  topic_policy policy{"a", cfg};
+  auto end_of = [&](int64_t expires_at_ms) {
+    auto x = item({"a"});
+    x.what.imported = {5, expires_at_ms};
+    policy.apply(x, 1);
+    CAF_CHECK(!x.outcome.refused); // whatever the rate
+    settle_expiry(x, 1000);
+    return x.what.content.expires_at_ms;
+  };
+  CAF_CHECK_EQUAL(end_of(7000), 7000);
+  CAF_CHECK_EQUAL(end_of(0), 0);
+  cfg.topic[0].ttl_max = milliseconds{100};
+  policy.configure(cfg);
+  CAF_CHECK_EQUAL(end_of(7000), 1100);
+  CAF_CHECK_EQUAL(end_of(1050), 1050);
+  CAF_CHECK_EQUAL(end_of(0), 1100);
+}
+
 CAF_TEST(a rate lets a burst of one second pass and then refills) {
   config cfg;
   cfg.topic.push_back(rule("a"));

@@ -56,6 +56,14 @@ CAF_TEST(questions arrive as they were asked) {
   CAF_CHECK_EQUAL(x.limit, 1000u);
   CAF_CHECK_EQUAL(x.topic, "order:\"1\"");
   CAF_CHECK_EQUAL(x.user, "42");
+  CAF_CHECK(!x.ended);
+  auto ended = decode_question(encode_question(connection_query{0, 1, "", "", true}));
+  CAF_REQUIRE(ended);
+  CAF_CHECK(std::get<connection_query>(*ended).ended);
+  auto delivery = decode_question(encode_question(delivery_query{"c1.x", "42"}));
+  CAF_REQUIRE(delivery);
+  CAF_CHECK_EQUAL(std::get<delivery_query>(*delivery).event, "c1.x");
+  CAF_CHECK_EQUAL(std::get<delivery_query>(*delivery).user, "42");
 }
 
 CAF_TEST(what is no question is none) {
@@ -97,6 +105,46 @@ CAF_TEST(connections arrive as they were) {
   CAF_CHECK_EQUAL(one.bytes, sent.bytes);
   CAF_CHECK_EQUAL(one.dropped, sent.dropped);
   CAF_CHECK(!one.truncated);
+}
+
+CAF_TEST(how a stream ended arrives) {
+  connection_page x;
+  x.found = {connection(1)};
+  x.found[0].ended_ms = 1'700'000'009'000;
+  x.found[0].reason = "max_age";
+  auto y = travel(x, connection_query{0, 1, "", "", true});
+  CAF_REQUIRE_EQUAL(y.found.size(), 1u);
+  CAF_CHECK_EQUAL(y.found[0].ended_ms, 1'700'000'009'000);
+  CAF_CHECK_EQUAL(y.found[0].reason, "max_age");
+}
+
+CAF_TEST(what became of an event arrives) {
+  delivery_report x;
+  x.event.id = "e1.x";
+  x.event.time_ms = 17;
+  x.event.topics = {"a", "b"};
+  x.event.gone = gap_reason::evicted;
+  x.event.gone_ms = 18;
+  x.outcome = delivery_outcome::evicted;
+  x.stream = connection(7);
+  x.behind = 3;
+  x.forgotten_ms = 19;
+  x.is_certain = false;
+  auto y = travel(x, delivery_query{});
+  CAF_CHECK_EQUAL(y.event.id, "e1.x");
+  CAF_CHECK_EQUAL(y.event.time_ms, 17);
+  CAF_CHECK(y.event.topics == x.event.topics);
+  CAF_CHECK(y.event.gone == gap_reason::evicted);
+  CAF_CHECK_EQUAL(y.event.gone_ms, 18);
+  CAF_CHECK(y.outcome == delivery_outcome::evicted);
+  CAF_REQUIRE(y.stream);
+  CAF_CHECK_EQUAL(y.stream->id, 7u);
+  CAF_CHECK_EQUAL(y.behind, 3u);
+  CAF_CHECK_EQUAL(y.forgotten_ms, 19);
+  CAF_CHECK(!y.is_certain);
+  CAF_CHECK(!travel(delivery_report{}, delivery_query{}).stream);
+  x.stream.reset(); // which it has to name
+  CAF_CHECK(!decode_answer(encode_answer(x), delivery_query{}));
 }
 
 CAF_TEST(a list that is too long ends before that and says so) {

@@ -28,6 +28,8 @@ shard_actor::behavior_type test_shard(shard_actor::pointer, std::vector<uint64_t
         auto& one = page.found.emplace_back();
         one.id = id;
         one.user = x.user;
+        one.who = std::make_shared<const subscription>();
+        one.position = lsn{id & 0xff};
       }
       page.total = ids.size();
       return page;
@@ -39,6 +41,7 @@ shard_actor::behavior_type test_shard(shard_actor::pointer, std::vector<uint64_t
     [](const caller_judge&) {},
     [](trouble_atom, const std::string&) {},
     [](const config_ptr&) {},
+    [](const presence_watch&) {},
   };
 }
 
@@ -108,6 +111,7 @@ struct fixture {
       env.shards.push_back(keep(sys.spawn(test_shard, ids)));
     env.store = store;
     env.stats = stats;
+    env.ended = ended;
     env.board = name.empty() ? nullptr : board;
     env.clock = &clock;
     return keep(spawn_views(sys, std::move(env)));
@@ -149,6 +153,7 @@ struct fixture {
   caf::actor_system sys{cfg};
   std::shared_ptr<fake_store> store = std::make_shared<fake_store>();
   std::shared_ptr<statistics> stats = std::make_shared<statistics>();
+  std::shared_ptr<ended_streams> ended = std::make_shared<ended_streams>();
   std::shared_ptr<cluster_board> board = std::make_shared<cluster_board>();
   still_clock clock{20'000};
   others elsewhere;
@@ -172,7 +177,7 @@ CAF_TEST(a node that is alone answers for itself) {
   CAF_CHECK_EQUAL(parts[0].member, "");
   CAF_CHECK(ids(parts[0]) == (std::vector<uint64_t>{first_shard + 2, second_shard + 1}));
   auto& one = std::get<connection_page>(parts[0].answer).found[0];
-  CAF_CHECK_EQUAL(one.cursor, store->cursor_at(lsn{}).to_string());
+  CAF_CHECK_EQUAL(one.cursor, store->cursor_at(lsn{2}).to_string());
   CAF_CHECK_EQUAL(one.user, "u");
 }
 
@@ -205,6 +210,40 @@ CAF_TEST(each member is asked what the cursor leaves of it) {
   auto parts = ask(cluster(), x);
   CAF_CHECK(ids(parts[0]).empty());
   CAF_CHECK_EQUAL(std::get<connection_page>(parts[0].answer).total, 2u);
+}
+
+CAF_TEST(streams that are over are listed apart) {
+  auto aut = node("", {{first_shard + 1}});
+  stream_record over;
+  over.id = first_shard + 9;
+  over.who = std::make_shared<const subscription>();
+  over.position = lsn{3};
+  over.ended_ms = 5'000;
+  ended->add(over, 10);
+  view_request x;
+  x.what = connection_query{0, 10, "", "", true};
+  auto parts = ask(aut, x);
+  CAF_CHECK(ids(parts[0]) == (std::vector<uint64_t>{first_shard + 9}));
+  CAF_CHECK_EQUAL(std::get<connection_page>(parts[0].answer).found[0].cursor,
+                  store->cursor_at(lsn{3}).to_string());
+}
+
+CAF_TEST(all members say what became of an event) {
+  std::vector<log_entry> entries(5);
+  for (auto& x : entries)
+    x.content.content.topics = {"t"};
+  (void)store->append(entries, true);
+  auto aut = cluster(); // streams are as far as their number says
+  view_request x;
+  x.what = delivery_query{store->id_at(lsn{3})->to_string(false), "u"};
+  auto parts = ask(aut, x);
+  CAF_REQUIRE_EQUAL(words(parts), "a=ok b=ok c=ok ");
+  auto report = [&](size_t i) { return std::get<delivery_report>(parts[i].answer); };
+  CAF_CHECK(report(0).outcome == delivery_outcome::waiting);
+  CAF_CHECK_EQUAL(report(0).behind, 2u);
+  CAF_CHECK(report(1).outcome == delivery_outcome::waiting);
+  CAF_CHECK(report(2).outcome == delivery_outcome::delivered);
+  CAF_CHECK_EQUAL(report(2).event.id, store->id_at(lsn{3})->to_string(false));
 }
 
 CAF_TEST(one member may be asked alone) {

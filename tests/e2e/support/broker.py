@@ -47,7 +47,7 @@ _ports = set()  # given out already: who has one may not listen yet
 def free_port():
     """Below the range the system takes outgoing ports from, so that it is still free at a restart."""
     while True:
-        port = random.SystemRandom().randrange(18000, 30000)
+        port = random.SystemRandom().randrange(18000 + settings.part, 30000, settings.parts)
         if port in _ports:
             continue
         _ports.add(port)
@@ -102,6 +102,7 @@ class Broker:
         self.address = (host, self.port)
         self.url = f"http://{host}:{self.port}"
         self.tls = None
+        self.program = None  # None: the one that is tested
         self.process = None
         self.door = self.address  # where tests come in
         self.translator = None
@@ -113,7 +114,7 @@ class Broker:
             file.write(text)
 
     def command(self):
-        words = [*self.prefix, str(settings.broker_path), "serve", "--listen", "%s:%d" % self.address,
+        words = [*self.prefix, str(self.program or settings.broker_path), "serve", "--listen", "%s:%d" % self.address,
                  "--data-dir", self.data_dir]
         if self.config_path:
             words += ["--config", self.config_path]

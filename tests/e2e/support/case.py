@@ -162,11 +162,11 @@ class OwnBrokerTest(BrokerTest):
     def shared_wanted(cls):
         return False
 
-    def certificate(self, folder, name="localhost"):
+    def certificate(self, folder, name="localhost", names="DNS:localhost,IP:127.0.0.1"):
         key, certificate = os.path.join(folder, "key.pem"), os.path.join(folder, "certificate.pem")
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-days", "2",
                         "-keyout", key, "-out", certificate, "-subj", f"/CN={name}", "-addext",
-                        "subjectAltName=DNS:localhost,IP:127.0.0.1"], check=True, capture_output=True)
+                        f"subjectAltName={names}"], check=True, capture_output=True)
         return certificate, key
 
     def secure_broker(self, certificate, key, config=None):

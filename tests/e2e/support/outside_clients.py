@@ -1,5 +1,6 @@
 """Clients that others wrote: fetched from their registries at fixed versions, and installed below build/."""
 
+import fcntl
 import hashlib
 import json
 import re
@@ -35,17 +36,20 @@ def _installed(name, install):
         digest.update(path.name.encode() + b"\0" + path.read_bytes())
     folder, mark = INSTALLED / name, digest.hexdigest()
     stamp = folder / "installed"
-    if not stamp.exists() or stamp.read_text() != mark:
-        shutil.rmtree(folder, ignore_errors=True)
-        shutil.copytree(SOURCES / name, folder)
-        install(folder)
-        stamp.write_text(mark)
+    INSTALLED.mkdir(parents=True, exist_ok=True)
+    with open(INSTALLED / f"{name}.lock", "w") as lock:  # tests run at the same time
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not stamp.exists() or stamp.read_text() != mark:
+            shutil.rmtree(folder, ignore_errors=True)
+            shutil.copytree(SOURCES / name, folder)
+            install(folder)
+            stamp.write_text(mark)
     return folder
 
 
-def node():
+def node(name="node"):
     """A folder with the drivers and node_modules."""
-    return _installed("node", lambda folder: _run(
+    return _installed(name, lambda folder: _run(
         "the npm packages", _program("npm"), "ci", "--ignore-scripts", "--no-audit", "--no-fund", folder=folder))
 
 
@@ -53,14 +57,58 @@ def node_command(script, *arguments):
     return [_program("node"), node() / script, *arguments]
 
 
-def python_command(script, *arguments):
+def provider_command(*arguments):
+    return [_program("node"), node("provider") / "provider.js", *arguments]
+
+
+def _python(name):
+    """A folder with a Python environment of its own."""
     def install(folder):
         _run("a Python environment", sys.executable, "-m", "venv", folder / "environment", folder=folder)
         _run("the Python packages", folder / "environment/bin/python", "-m", "pip", "install", "--disable-pip-version-check", "--require-hashes",
              "--only-binary=:all:", "-r", "requirements.txt", folder=folder)
 
-    folder = _installed("python", install)
+    return _installed(name, install)
+
+
+def python_command(script, *arguments):
+    folder = _python("python")
     return [folder / "environment/bin/python", folder / script, *arguments]
+
+
+def schemathesis():
+    """The folder with its hooks and settings, and the program."""
+    folder = _python("schemathesis")
+    return folder, folder / "environment/bin/schemathesis"
+
+
+def linter_command(name, *arguments):
+    return [_program("node"), node("linters") / "node_modules/.bin" / name, *arguments]
+
+
+def typescript_publisher(document, folder):
+    """A command that publishes with a client which is made from the document."""
+    tools = node("generated-ts")
+    shutil.copy(tools / "publish.ts", folder)
+    _run("a TypeScript client", _program("node"), tools / "node_modules/.bin/openapi-ts", "-i", document, "-o", folder / "client",
+         "-c", "@hey-api/client-fetch", folder=tools)
+    _run("a TypeScript client", tools / "node_modules/.bin/esbuild", folder / "publish.ts", "--bundle", "--platform=node", "--format=esm",
+         f"--outfile={folder / 'publish.mjs'}", folder=tools)
+    return [_program("node"), folder / "publish.mjs"]
+
+
+def go_publisher(document, folder):
+    """The same in Go."""
+    def install(tools):
+        _run("a Go generator", _program("go"), "build", "-o", "generator", "github.com/oapi-codegen/oapi-codegen/v2/cmd/oapi-codegen", folder=tools)
+
+    tools = _installed("generated-go", install)
+    for name in ("go.mod", "go.sum", "publish.go", "config.yaml"):
+        shutil.copy(tools / name, folder)
+    (folder / "api").mkdir()
+    _run("a Go client", tools / "generator", "-config", "config.yaml", document, folder=folder)
+    _run("a Go client", _program("go"), "build", "-o", "publish", ".", folder=folder)
+    return [folder / "publish"]
 
 
 def go_command(*arguments):

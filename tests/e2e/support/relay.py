@@ -1,6 +1,7 @@
 """A relay between a client and a broker that passes on what the broker says in pieces of so many bytes."""
 
 import socket
+import struct
 import threading
 import time
 
@@ -76,3 +77,27 @@ class Relay:
             at += size
             if self.size:
                 time.sleep(PAUSE)
+
+
+class BreakingRelay(Relay):
+    """Its connections can be cut."""
+
+    def __init__(self, test, target):
+        self._open = []
+        super().__init__(test, target)
+
+    def _ask(self, client, broker):
+        self._open.append(client)
+        super()._ask(client, broker)
+
+    def cut(self):
+        """Returns how many there were. They are reset: who is still sending would not notice a mere end."""
+        ended, self._open = self._open, []
+        for client in ended:
+            try:
+                client.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+                client.shutdown(socket.SHUT_RDWR)  # wakes up who waits for it
+            except OSError:
+                pass  # it has ended by itself
+            client.close()
+        return len(ended)

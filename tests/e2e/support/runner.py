@@ -1,6 +1,10 @@
 """Runs tests and tells as it goes: a line before and after each, so that a log that breaks off shows where."""
 
 import faulthandler
+import itertools
+import json
+import multiprocessing
+import os
 import pathlib
 import signal
 import sys
@@ -49,11 +53,8 @@ class Result(unittest.TestResult):
         if not hasattr(self, "_start"):
             self._start = time.monotonic()
         self._end("FAILED", test)
-        traceback.print_exception(*error)
-        if hasattr(test, "logs"):
-            print(test.logs())
-        sys.stderr.flush()
-        sys.stdout.flush()
+        logs = test.logs() if hasattr(test, "logs") else ""
+        print("".join(traceback.format_exception(*error)) + logs, flush=True)
 
     def addError(self, test, error):
         self._bad(test, error)
@@ -88,7 +89,45 @@ def load(*folders):
         yield from tests_of(unittest.TestLoader().discover(str(TESTS / folder), "test_*.py", str(top)))
 
 
-def run(tests, name, result=None):
+def _run_side_by_side(tests, result, jobs):
+    """In so many processes. Each takes the next class, whose tests share what it has set up."""
+    groups = [list(x) for _, x in itertools.groupby(tests, type)]
+    taken = multiprocessing.Value("i", 0)
+
+    def next_group():
+        with taken.get_lock():
+            taken.value += 1
+            return taken.value - 1
+
+    running = {}
+    for part in range(jobs):
+        end, told = os.pipe()
+        child = os.fork()
+        if child == 0:
+            settings.part, settings.parts = part, jobs
+            while (i := next_group()) < len(groups):
+                unittest.TestSuite(groups[i]).run(result)
+            with os.fdopen(told, "w") as out:
+                json.dump([[x.id() for x in result.passed], result.bad, result.bad_skips], out)
+            sys.exit()
+        os.close(told)
+        running[child] = end
+    try:
+        for child, end in list(running.items()):
+            with os.fdopen(end) as told:
+                text = told.read()
+            os.waitpid(child, 0)
+            del running[child]
+            passed, bad, skipped = json.loads(text or '[[], ["a process of tests has died"], []]')
+            result.passed += passed
+            result.bad += bad
+            result.bad_skips += skipped
+    finally:
+        for child in running:
+            os.kill(child, signal.SIGTERM)
+
+
+def run(tests, name, result=None, jobs=1):
     """Returns the result after the closing lines; the last one says how many passed."""
     faulthandler.enable()
     signal.signal(signal.SIGALRM, _hangs)
@@ -97,7 +136,10 @@ def run(tests, name, result=None):
     print(f"seed {settings.seed} (TIDINGS_SEED={settings.seed} repeats this run)", flush=True)
     result = result or Result()
     start = time.monotonic()
-    unittest.TestSuite(tests).run(result)
+    if jobs > 1:
+        _run_side_by_side(tests, result, jobs)
+    else:
+        unittest.TestSuite(tests).run(result)
     print(f"{name}: {time.monotonic() - start:.0f} s, seed {settings.seed}")
     for bad in result.bad:
         print(f"FAILED: {bad}")

@@ -8,8 +8,10 @@ import random
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 
 broker_path = ROOT / "build/release/tidings"
+released_path = None  # an earlier broker; None: there is none
 sanitizer = None  # that the broker was built with
 quick = False
+part, parts = 0, 1  # which of how many processes this is that run tests at the same time
 over_http2 = False  # by way of nghttpx
 seed = int(os.environ.get("TIDINGS_SEED") or random.SystemRandom().randrange(1 << 32))
 cycles = None  # of tests in rounds; None: their own default

@@ -16,6 +16,8 @@ FLAGS = ["--headless", "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-
          "--disable-component-update", "--disable-sync", "--disable-default-apps", "--disable-dev-shm-usage",
          "--no-default-browser-check", "--window-size=900,700"]
 
+KEYS = {"Tab": "\ue004", "Enter": "\ue007", "Escape": "\ue00c", "ArrowUp": "\ue013", "ArrowDown": "\ue015", "Space": " "}
+
 
 class Browser:
     def __init__(self, *flags, quic=False):
@@ -67,6 +69,12 @@ class Browser:
     def run(self, script):
         return self._call("POST", f"{self.session}/execute/sync", {"script": script, "args": []})
 
+    def press(self, *keys):
+        """On the keyboard, each by its name or character."""
+        codes = [KEYS.get(x, x) for x in keys]
+        presses = [{"type": kind, "value": x} for x in codes for kind in ("keyDown", "keyUp")]
+        self._call("POST", f"{self.session}/actions", {"actions": [{"type": "key", "id": "keyboard", "actions": presses}]})
+
     def new_tab(self):
         """Opens a tab, goes to it and returns its handle."""
         handle = self._call("POST", f"{self.session}/window/new", {"type": "tab"})["handle"]
@@ -81,6 +89,16 @@ class Browser:
 
     def close_tab(self):
         self._call("DELETE", f"{self.session}/window")
+
+    def crash_tab(self, handle, other):
+        """Its process dies. `other` is a tab that lives on."""
+        self.go_to(handle)
+        try:
+            self.devtools("Page.crash")
+        except AssertionError:
+            pass  # nobody is left to answer
+        self.go_to(other)
+        self.devtools("Target.closeTarget", targetId=handle)
 
     def devtools(self, command, **parameters):
         """A command of the Chrome DevTools Protocol, for the tab that is in front."""

@@ -1,4 +1,4 @@
-// Shows what github.com/r3labs/sse gets from a stream: main URL [TOKEN]
+// Shows what github.com/r3labs/sse gets from a stream: main URL [TOKEN]; or makes requests: main ask URL AUTHORITY
 package main
 
 import (
@@ -17,6 +17,13 @@ type event struct {
 }
 
 func main() {
+	if os.Args[1] == "ask" {
+		if err := ask(os.Args[2], os.Args[3]); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			os.Exit(1)
+		}
+		return
+	}
 	client := sse.NewClient(os.Args[1])
 	if len(os.Args) > 2 {
 		client.Headers["Authorization"] = "Bearer " + os.Args[2]

@@ -1,0 +1,125 @@
+#include "client/commands/command.hpp"
+#include "client/event_progress.hpp"
+#include "client/json_text.hpp"
+#include "client/line_reader.hpp"
+#include "client/line_upload.hpp"
+#include "client/patient_post.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <iostream>
+#include <unistd.h>
+#include <utility>
+#include <vector>
+
+namespace tidings::client {
+
+namespace {
+
+using nlohmann::json;
+
+/// Of an event with all that is around it: the data may be escaped.
+constexpr size_t line_bytes_max = 128 * 1024 * 1024;
+
+/// What one user has done with some items.
+struct mark {
+  std::string user;
+  std::string state;
+  std::vector<std::string> items;
+};
+
+/// The last part of the path that brings items into a state; empty: there is none.
+std::string action_of(const std::string& state) {
+  if (state == "archived")
+    return "archive";
+  if (state == "dismissed")
+    return "dismiss";
+  return state == "seen" || state == "read" ? state : "";
+}
+
+class import_command : public command {
+public:
+  explicit import_command(CLI::App& under)
+    : command(under, "import", "Take over what tidings export has written",
+              R"(  tidings import --url https://new.example.com < events.ndjson
+  tidings export --url https://old.example.com | tidings import
+)") {
+    // nop
+  }
+
+private:
+  int run(const broker_access& broker) override {
+    http_client http{broker};
+    line_upload upload{http, "/import", tell_refused_line};
+    auto why = take_lines(http, upload);
+    progress_.end();
+    if (why)
+      return complain(*why);
+    std::cerr << "tidings: imported: " << upload.published() << ", expired: " << upload.expired()
+              << ", refused: " << upload.refused() << '\n';
+    return upload.refused() == 0 ? 0 : exit_failure;
+  }
+
+  status take_lines(http_client& http, line_upload& upload) {
+    line_reader input{STDIN_FILENO, line_bytes_max};
+    for (uint64_t number = 1;; ++number) {
+      auto line = input.next();
+      if (!line)
+        return line.error();
+      auto is_mark = *line && (*line)->starts_with("{\"user\":");
+      if (*line && !is_mark && !(*line)->empty())
+        upload.add(number, std::move(**line));
+      if (!*line || is_mark || upload.is_full()) {
+        if (auto why = *line && !is_mark ? upload.begin_send() : upload.send())
+          return why;
+        progress_.show(upload.published());
+      }
+      if (is_mark)
+        if (auto why = take_mark(http, upload, number, **line))
+          return why;
+      if (!*line)
+        return set_marks(http);
+    }
+  }
+
+  /// Gathers what belongs together.
+  status take_mark(http_client& http, line_upload& upload, uint64_t number,
+                   const std::string& line) {
+    constexpr size_t items_max = 200;
+    auto said = json::parse(line, nullptr, false);
+    mark x{text_of(said, "user"), action_of(text_of(said, "state")), {}};
+    if (x.user.empty() || x.state.empty()) {
+      upload.refuse(number, "this is nothing that tidings export writes");
+      return std::nullopt;
+    }
+    if (x.user != marks_.user || x.state != marks_.state || marks_.items.size() == items_max) {
+      if (auto why = set_marks(http))
+        return why;
+      marks_ = std::move(x);
+    }
+    marks_.items.push_back(text_of(said, "item"));
+    return std::nullopt;
+  }
+
+  status set_marks(http_client& http) {
+    auto x = std::exchange(marks_, {});
+    if (x.items.empty())
+      return std::nullopt;
+    auto answer =
+      ask_patiently(http, {.target = "/users/" + percent_encode(x.user) + "/mailbox/" + x.state,
+                           .fields = {"Content-Type: application/json"},
+                           .body = json{{"ids", x.items}}.dump()});
+    return answer ? status{} : answer.error();
+  }
+
+  mark marks_; // not yet sent
+  event_progress progress_{"imported"};
+};
+
+} // namespace
+
+command_ptr make_import_command(CLI::App& under) {
+  return std::make_unique<import_command>(under);
+}
+
+} // namespace tidings::client

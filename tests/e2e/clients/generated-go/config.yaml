@@ -1,0 +1,8 @@
+package: api
+output: api/client.gen.go
+generate:
+  models: true
+  client: true
+output-options:
+  include-operation-ids:
+    - publishEvents

@@ -1,0 +1,4 @@
+extends:
+  - recommended-strict
+rules:
+  operation-4xx-response: error

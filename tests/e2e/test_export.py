@@ -1,0 +1,141 @@
+"""`tidings export` and `tidings import`: events go from one broker to another. From docs/terminal.md."""
+
+import json
+import os
+import signal
+import subprocess
+
+from support import settings
+from support.broker import environment, run_tidings, temporary_folder
+from support.case import OwnBrokerTest
+from support.relay import BreakingRelay
+from support.waiting import eventually
+
+QUICK = {"topics.level": "written"}
+
+
+def content(event):
+    """What stays of an event on another broker."""
+    return {name: value for name, value in event.items() if name != "id"}
+
+
+class Export(OwnBrokerTest):
+    def setUp(self):
+        super().setUp()
+        self.path = os.path.join(temporary_folder("tidings-export-"), "events")
+
+    def export(self, broker, *arguments, more=False):
+        with open(self.path, "a" if more else "w") as out:
+            done = subprocess.run([str(settings.broker_path), "export", "--url", broker.url, *arguments], stdin=subprocess.DEVNULL,
+                                  stdout=out, stderr=subprocess.PIPE, text=True, env=environment(), timeout=settings.seconds(120))
+        self.assertEqual((done.returncode, done.stderr), (0, ""))
+        with open(self.path, encoding="utf-8", newline="\n") as file:
+            return [json.loads(x) for x in file]
+
+    def take(self, url, status=0):
+        with open(self.path) as events:
+            done = subprocess.run([str(settings.broker_path), "import", "--url", url], stdin=events, capture_output=True, text=True,
+                                  env=environment(), timeout=settings.seconds(120))
+        self.assertEqual(done.returncode, status, done.stderr)
+        return done.stderr
+
+    def publish(self, broker, count, filler=100):
+        lines = "".join(json.dumps({"topic": f"t:{i % 7}", "type": "ab"[i % 2], "data": f"{i} " + filler * "z"}) + "\n" for i in range(count))
+        answer = broker.post("/events", lines, {"Content-Type": "application/x-ndjson"}, timeout=60)
+        self.assertEqual(len(answer.lines), count)
+
+    def test_everything_that_an_event_has_stays(self):
+        old, new = self.broker(options=QUICK), self.broker(options=QUICK)
+        for event in ({"topics": ["a", "b:1"], "type": "paid", "id": "a-1", "ttl": "1h", "data": {"x": [1, 2.50, "\n\"}"]}},
+                      {"topic": "a", "ttl": "0", "data": "Grüße\n\u2028 🦊"},
+                      {"topic": "a", "encoding": "base64", "data": "AAH/"},
+                      {"topics": ["a"], "users": ["42", "7"], "title": "Hi", "message": "two\nlines", "priority": "HIGH", "data": None},
+                      {"users": ["42"], "data": "bare"}):
+            self.assertEqual(old.post("/events", json.dumps(event), {"Content-Type": "application/json"}).status, 201)
+        exported = self.export(old)
+        self.assertEqual(exported, old.log_events())
+        self.assertIn("imported: 5, expired: 0, refused: 0", self.take(new.url))
+        self.assertEqual([content(x) for x in new.log_events()], [content(x) for x in exported])
+        for user in ("42", "7", "8"):
+            there = lambda broker, user=user: [(x["title"], x["created"], x["state"]) for x in broker.get(f"/users/{user}/mailbox").json["items"]]
+            self.assertEqual(there(new), there(old))
+
+    def test_what_users_have_done_with_items_stays(self):
+        old, new = self.broker(options=QUICK), self.broker(options=QUICK)
+        ids = [old.post("/users/%s/mailbox" % to, json.dumps({"title": to}), {"Content-Type": "application/json"}).json["id"]
+               for to in ("42", "42", "*", "*", "42", "7")]
+        for user, action, which in (("42", "seen", 0), ("42", "archive", 1), ("42", "dismiss", 2), ("7", "read", 3), ("42", "dismiss", 4)):
+            answer = old.post(f"/users/{user}/mailbox/{action}", json.dumps({"ids": [ids[which]]}), {"Content-Type": "application/json"})
+            self.assertEqual(answer.json["changed"], [ids[which]])
+        both = old.post("/events", '{"users":["42","7"],"title":"both"}', {"Content-Type": "application/json"}).json["id"]
+        old.post("/users/42/mailbox/dismiss", json.dumps({"ids": [both]}), {"Content-Type": "application/json"})
+        states = lambda broker, user: [(x["title"], x["state"]) for x in broker.get(f"/users/{user}/mailbox?order=oldest").json["items"]]
+        before = {user: states(old, user) for user in ("42", "7", "8")}
+        self.assertEqual(before["42"], [("42", "seen"), ("42", "archived"), ("*", "unread")])
+        self.export(old)
+        for _ in range(2):
+            self.take(new.url)
+            self.assertEqual({user: states(new, user) for user in before}, before)
+
+    def test_a_repeat_stores_nothing_twice(self):
+        old, new = self.broker(options=QUICK), self.broker(options=QUICK)
+        count = settings.pick(20000, 3000)
+        self.publish(old, count)
+        exported = self.export(old)
+        self.assertEqual(len(exported), count)
+        with open(self.path) as file:
+            lines = file.readlines()
+        # One that ended in the middle of a line.
+        with open(self.path, "w") as file:
+            file.write("".join(lines[:count // 2]) + lines[count // 2][:20])
+        self.assertIn(f"line {count // 2 + 1}: ", self.take(new.url, status=1))
+        with open(self.path, "w") as file:
+            file.writelines(lines)
+        for _ in range(2):
+            self.take(new.url)
+            self.assertEqual([content(x) for x in new.log_events()], [content(x) for x in exported])
+        self.note(f"{count} events exported and imported three times, once broken off: each is there once")
+
+    def test_both_go_on_after_a_break_of_the_connection(self):
+        old, new = self.broker(options=QUICK), self.broker(options=QUICK)
+        self.publish(old, 5000, filler=1000)
+        for broker, way in ((old, "export"), (new, "import")):
+            relay = BreakingRelay(self, broker.address)
+            broker.signal(signal.SIGSTOP)  # until the command waits for it
+            words = [str(settings.broker_path), way, "--url", relay.url]
+            with open(self.path, "r" if way == "import" else "w") as file:
+                streams = {"stdin": file} if way == "import" else {"stdin": subprocess.DEVNULL, "stdout": file}
+                with subprocess.Popen(words, env=environment(), stderr=subprocess.DEVNULL, **streams) as running:
+                    eventually(relay.cut, 20, "it asks")
+                    broker.signal(signal.SIGCONT)
+                    self.assertEqual(running.wait(60), 0)
+        self.assertEqual([content(x) for x in new.log_events()], [content(x) for x in old.log_events()])
+
+    def test_a_part_by_topic_and_place(self):
+        old = self.broker(options=QUICK)
+        self.publish(old, 70)
+        self.assertEqual({x["topic"] for x in self.export(old, "t:1", "t:3")}, {"t:1", "t:3"})
+        first = self.export(old, "t:1")
+        self.publish(old, 7)
+        whole = self.export(old, "--since", first[-1]["id"], "t:1", more=True)
+        self.assertEqual(whole, old.log_events("/topics/t:1"))
+        self.assertEqual(len(whole), len(first) + 1)
+
+    def test_what_has_expired_is_not_taken_over(self):
+        old, new = self.broker(options=QUICK), self.broker(options=QUICK)
+        old.post("/topics/t?ttl=2s", "short")
+        old.post("/topics/t", "long")
+        self.export(old)
+        eventually(lambda: len(old.log_events()) == 1, 10, "it expires")
+        self.assertIn("imported: 1, expired: 1, refused: 0", self.take(new.url))
+        self.assertEqual([x["data"] for x in new.log_events()], ["long"])
+
+    def test_only_what_was_exported_is_taken(self):
+        broker = self.broker()
+        with open(self.path, "w") as file:
+            file.write('{"topic":"t","data":1}\nnonsense\n\n{"user":"42"}\n')
+        errors = self.take(broker.url, status=1)
+        for number in (1, 2, 4):
+            self.assertIn(f"line {number}: ", errors)
+        self.assertEqual(broker.log_events(), [])
+        self.assertEqual(run_tidings("export", "--url", broker.url, "a b c ?", timeout=30).returncode, 1)
