@@ -21,7 +21,7 @@ bool is_open_to_others(const std::string& path) {
   return ::stat(path.c_str(), &about) == 0 && (about.st_mode & (S_IRGRP | S_IROTH)) != 0;
 }
 
-failure refuse(const std::string& path, const std::string& why) {
+failure bad_profile(const std::string& path, const std::string& why) {
   return {errc::invalid_configuration, path + ' ' + why};
 }
 
@@ -41,7 +41,7 @@ result<broker_access> read_profile(const std::string& folder, const std::string&
   auto path = path_of(folder, name);
   auto text = read_text_file(path);
   if (!text)
-    return refuse(path, text.error().detail);
+    return bad_profile(path, text.error().detail);
   broker_access x;
   try {
     for (auto&& [key, value] : toml::parse(*text)) {
@@ -50,18 +50,18 @@ result<broker_access> read_profile(const std::string& folder, const std::string&
                  : key.str() == "authority" ? &x.authority
                                             : nullptr;
       if (!to)
-        return refuse(path, "has an unknown name, " + in_quotes(key.str())
-                              + ": url, token and authority are known");
+        return bad_profile(path, "has an unknown name, " + in_quotes(key.str())
+                                   + ": url, token and authority are known");
       if (!value.is_string())
-        return refuse(path, "must have a text in quotes for " + std::string{key.str()});
+        return bad_profile(path, "must have a text in quotes for " + std::string{key.str()});
       *to = value.as_string()->get();
     }
   } catch (const toml::parse_error& why) {
-    return refuse(path, "line " + std::to_string(why.source().begin.line) + ": "
-                          + std::string{why.description()});
+    return bad_profile(path, "line " + std::to_string(why.source().begin.line) + ": "
+                               + std::string{why.description()});
   }
   if (!x.token.empty() && is_open_to_others(path))
-    return refuse(path, "holds a token and can be read by others: chmod 600 " + path);
+    return bad_profile(path, "holds a token and can be read by others: chmod 600 " + path);
   return x;
 }
 

@@ -17,7 +17,7 @@ namespace tidings {
 namespace {
 
 /// The value as a setting reads it, or nothing if TOML has another type for such values.
-std::optional<std::string> to_text(value_kind kind, const toml::node& x) {
+std::optional<std::string> setting_text(value_kind kind, const toml::node& x) {
   if (auto number = x.as_integer()) {
     if (kind == value_kind::number || kind == value_kind::duration || kind == value_kind::size)
       return std::to_string(number->get());
@@ -170,7 +170,7 @@ private:
   template <class Owner>
   void read_value(const setting<Owner>& what, std::string_view name, const std::string& key,
                   const toml::node& from, Owner& to) {
-    auto text = to_text(what.field.kind, from);
+    auto text = setting_text(what.field.kind, from);
     if (text && what.field.read(*text, to)) {
       to_.sources[key] = place(from.source().begin.line, from.source().begin.column);
     } else {

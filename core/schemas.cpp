@@ -139,7 +139,7 @@ std::string to_pointer(const std::vector<std::string>& path) {
   return at.to_string();
 }
 
-json to_json(const event& x, std::string_view member) {
+json instance_of(const event& x, std::string_view member) {
   if (x.kind != data_kind::json)
     return x.data;
   auto all = json::parse(x.data, nullptr, false);
@@ -167,7 +167,7 @@ public:
     if (x.data.size() > bytes_max_)
       return failure{errc::payload_too_large, "the data of events of this type can have at most "
                                                 + std::to_string(bytes_max_) + " bytes"};
-    auto data = to_json(x, member);
+    auto data = instance_of(x, member);
     widen_large_numbers(data);
     // Looking for reasons goes on after the first failure, so that the good pass without it.
     if (fits(data, nullptr))

@@ -35,7 +35,7 @@ bool is_utf16(std::string_view x) {
 }
 
 /// Text as it was saved, or bytes as they are: a random secret may begin like a mark.
-result<std::string> decode(std::string bytes) {
+result<std::string> decode_file(std::string bytes) {
   std::string_view x = bytes;
   if (std::find(std::begin(marks), std::end(marks), x.substr(0, 2)) != std::end(marks))
     return is_utf16(x.substr(2)) ? decode_text(std::move(bytes)) : std::move(bytes);
@@ -60,7 +60,7 @@ result<std::string> read_text_file(const std::string& path) {
     return unreadable(errno);
   if (content.size() > bytes_max)
     return unreadable("it is larger than 1MiB");
-  return decode(std::move(content));
+  return decode_file(std::move(content));
 }
 
 } // namespace tidings

@@ -43,7 +43,7 @@ failure invalid(const char* why) {
 }
 
 /// What topics and patterns have in common.
-status validate(std::string_view x) {
+status check_topic_text(std::string_view x) {
   if (x.empty())
     return invalid("A topic must not be empty.");
   if (x.size() > topic_bytes_max)
@@ -64,7 +64,7 @@ status validate(std::string_view x) {
 } // namespace
 
 status validate_topic(std::string_view name) {
-  if (auto why = validate(name))
+  if (auto why = check_topic_text(name))
     return why;
   if (name.find('*') != std::string_view::npos)
     return invalid("A topic to publish to must not hold `*`.");
@@ -81,7 +81,7 @@ topic_pattern::topic_pattern(std::string text) : text_(std::move(text)) {
 }
 
 result<topic_pattern> topic_pattern::parse(std::string_view text) {
-  if (auto why = validate(text))
+  if (auto why = check_topic_text(text))
     return *why;
   if (!has_sound_wildcards(text))
     return invalid("A pattern takes `*` in place of one whole segment and `**` only at its end.");

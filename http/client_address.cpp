@@ -46,7 +46,7 @@ std::string_view node_of(std::string_view element) {
   return {};
 }
 
-std::string to_text(const ip_address& x) {
+std::string address_text(const ip_address& x) {
   std::array<char, INET6_ADDRSTRLEN> text{};
   if (x.is_v4())
     inet_ntop(AF_INET, x.bytes.data() + 12, text.data(), text.size());
@@ -69,7 +69,7 @@ std::optional<std::string> address_in(std::string_view node) {
   auto address = ip_address::parse(node);
   if (!address)
     return std::nullopt;
-  return to_text(*address);
+  return address_text(*address);
 }
 
 std::string client_address(const authenticator& by, const request& x, std::string_view peer) {

@@ -13,7 +13,7 @@ namespace tidings::http {
 namespace {
 
 /// Takes a parameter out of the query.
-std::optional<std::string> take(request& x, std::string_view name, bool& ambiguous) {
+std::optional<std::string> take_parameter(request& x, std::string_view name, bool& ambiguous) {
   auto values = x.query.take(name);
   ambiguous = ambiguous || values.size() > 1;
   if (values.empty())
@@ -72,12 +72,12 @@ result<caller_ptr> identify(const authenticator& by, request& x, std::string_vie
     cookies = x.all_of(bhttp::field::cookie, "; ");
     c.cookie = cookies;
   }
-  auto token = take(x, token_parameter, c.ambiguous);
+  auto token = take_parameter(x, token_parameter, c.ambiguous);
   if (token)
     c.query_token = *token;
   std::optional<std::string> user;
   if (by.is_open()) {
-    user = take(x, user_parameter, c.ambiguous);
+    user = take_parameter(x, user_parameter, c.ambiguous);
     if (user)
       c.user_parameter = *user;
   }

@@ -57,7 +57,7 @@ int parse_hex4(const char* at, const char* end) noexcept {
 }
 
 /// Decodes the inside of a string that has been checked.
-std::string decode(std::string_view text) {
+std::string unescape_json(std::string_view text) {
   std::string out;
   out.reserve(text.size());
   auto at = text.data();
@@ -243,7 +243,7 @@ private:
     auto name = std::string_view{from, static_cast<size_t>(at_ - 1 - from)};
     std::string decoded;
     if (!plain) {
-      decoded = decode(name);
+      decoded = unescape_json(name);
       name = decoded;
     }
     if (names_.capacity() == 0)
@@ -404,7 +404,7 @@ result<std::vector<json_item>> scan_items(std::string_view json, json_kind kind,
 
 std::string json_item::text() const {
   auto inside = source.substr(1, source.size() - 2);
-  return plain ? std::string{inside} : decode(inside);
+  return plain ? std::string{inside} : unescape_json(inside);
 }
 
 void json_item::append_compact(std::string& out) const {

@@ -14,7 +14,7 @@ struct description {
   unsigned retry_seconds = 0; // 0: another try would not help
 };
 
-description describe(errc x) noexcept {
+description description_of(errc x) noexcept {
   switch (x) {
     case errc::invalid_request:
       return {400, "Invalid request"};
@@ -94,7 +94,7 @@ description describe(errc x) noexcept {
 }
 
 response make(const failure& x, unsigned status) {
-  auto what = describe(x.code);
+  auto what = description_of(x.code);
   response y;
   y.status = status != 0 ? status : what.status;
   y.content_type = "application/problem+json";
@@ -120,11 +120,11 @@ response make(const failure& x, unsigned status) {
 } // namespace
 
 unsigned status_of(errc x) noexcept {
-  return describe(x).status;
+  return description_of(x).status;
 }
 
 std::string_view title_of(errc x) noexcept {
-  return describe(x).title;
+  return description_of(x).title;
 }
 
 response problem(const failure& x, unsigned status) {

@@ -9,12 +9,12 @@ namespace tidings {
 
 namespace {
 
-std::string_view text_of(const openssl::sha256_digest& x) noexcept {
+std::string_view digest_bytes(const openssl::sha256_digest& x) noexcept {
   return {reinterpret_cast<const char*>(x.data()), x.size()};
 }
 
 /// Changes when the key or what it may do does.
-uint64_t basis_of(const auth_api_key& x, const caller& who) {
+uint64_t basis_of_key(const auth_api_key& x, const caller& who) {
   return openssl::mark_of(x.name + '\n' + x.sha256 + '\n' + who.publish.key() + "\n\n"
                           + who.subscribe.key() + (who.admin ? "\nadmin" : "")
                           + (who.metrics ? "\nmetrics" : ""));
@@ -23,7 +23,7 @@ uint64_t basis_of(const auth_api_key& x, const caller& who) {
 } // namespace
 
 std::string api_key_hash(std::string_view key) {
-  return to_hex(text_of(openssl::sha256(key)));
+  return to_hex(digest_bytes(openssl::sha256(key)));
 }
 
 result<api_keys> api_keys::make(const std::vector<auth_api_key>& keys) {
@@ -50,7 +50,7 @@ result<api_keys> api_keys::make(const std::vector<auth_api_key>& keys) {
     to.who.admin = x.admin;
     to.who.metrics = x.metrics;
     to.who.key_name = x.name;
-    to.who.basis = basis_of(x, to.who);
+    to.who.basis = basis_of_key(x, to.who);
     made.entries_.push_back(std::move(to));
   }
   return made;
@@ -64,7 +64,7 @@ result<caller> api_keys::identify(std::string_view key) const {
   auto hash = openssl::sha256(key);
   const entry* found = nullptr;
   for (auto& x : entries_) // all of them, so that the time does not tell which
-    if (openssl::equal_in_constant_time(text_of(x.hash), text_of(hash)))
+    if (openssl::equal_in_constant_time(digest_bytes(x.hash), digest_bytes(hash)))
       found = &x;
   if (found == nullptr)
     return failure{errc::unauthorized, "it is none of those that are configured"};

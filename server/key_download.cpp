@@ -38,7 +38,7 @@ int on_progress(void* stop, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
   return static_cast<const std::atomic<bool>*>(stop)->load() ? 1 : 0;
 }
 
-std::string text_of(CURL* easy, CURLINFO what) {
+std::string transfer_info(CURL* easy, CURLINFO what) {
   const char* text = nullptr;
   curl_easy_getinfo(easy, what, &text);
   return text ? text : "";
@@ -87,7 +87,7 @@ result<key_download> download_keys(const auth_key& from, milliseconds timeout,
                   + for_log(error[0] ? error : curl_easy_strerror(code)));
   long status = 0;
   curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &status);
-  if (auto place = text_of(easy, CURLINFO_REDIRECT_URL); !place.empty())
+  if (auto place = transfer_info(easy, CURLINFO_REDIRECT_URL); !place.empty())
     return refuse("leads to " + for_log(place)
                   + ", which is not followed: name the URL that has the keys");
   if (status != 200)

@@ -13,7 +13,7 @@ namespace tidings::cluster {
 
 namespace {
 
-std::string to_string(const peer_address& x) {
+std::string host_and_port(const peer_address& x) {
   auto is_v6 = x.host.find(':') != std::string::npos;
   return (is_v6 ? '[' + x.host + ']' : x.host) + ':' + std::to_string(x.port);
 }
@@ -59,7 +59,7 @@ private:
       return;
     auto socket = connect_to(where_.host, where_.port, timing_.connect_max);
     if (!socket) {
-      self_->send(owner_, dial_failed{to_string(where_), socket.error().detail});
+      self_->send(owner_, dial_failed{host_and_port(where_), socket.error().detail});
       return try_later();
     }
     linked_ = true;

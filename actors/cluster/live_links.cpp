@@ -8,7 +8,7 @@ namespace tidings::cluster {
 
 namespace {
 
-void end(const caf::actor_addr& x) {
+void end_link(const caf::actor_addr& x) {
   if (auto alive = caf::actor_cast<caf::actor>(x))
     caf::anon_send_exit(alive, caf::exit_reason::user_shutdown);
 }
@@ -20,7 +20,7 @@ void live_links::add(const caf::actor& owner, const caf::actor_addr& x) {
   {
     std::lock_guard guard{mutex_};
     if (ended_)
-      return end(x);
+      return end_link(x);
     links_.insert(x);
     is_first = !std::exchange(attached_, true);
   }
@@ -41,7 +41,7 @@ void live_links::end_all() {
     links.swap(links_);
   }
   for (auto& x : links)
-    end(x);
+    end_link(x);
 }
 
 } // namespace tidings::cluster

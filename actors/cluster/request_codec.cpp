@@ -10,7 +10,7 @@ namespace {
 
 using nlohmann::json;
 
-json to_json(const event& x) {
+json event_json(const event& x) {
   json out{{"topics", x.topics}, {"data", x.data}, {"kind", static_cast<int>(x.kind)}};
   if (!x.type.empty())
     out["type"] = x.type;
@@ -56,7 +56,7 @@ durability to_level(const json& x) {
 } // namespace
 
 std::string encode_delivery(const record& x) {
-  return json{{"event", to_json(x.content)}, {"time", x.time_ms}}.dump();
+  return json{{"event", event_json(x.content)}, {"time", x.time_ms}}.dump();
 }
 
 std::optional<std::vector<record>> decode_deliveries(std::string_view body) {
@@ -77,7 +77,7 @@ std::optional<std::vector<record>> decode_deliveries(std::string_view body) {
 std::string encode_publications(const publish_request& x) {
   auto items = json::array();
   for (auto& item : x.items) {
-    json out{{"event", to_json(item.what.content)}};
+    json out{{"event", event_json(item.what.content)}};
     if (!item.what.key.empty()) {
       out["key"] = item.what.key;
       out["fingerprint"] = item.what.fingerprint;

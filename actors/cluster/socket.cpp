@@ -22,7 +22,7 @@ struct free_addresses {
 
 using addresses = std::unique_ptr<addrinfo, free_addresses>;
 
-std::string text_of(int error) {
+std::string error_text(int error) {
   return std::generic_category().message(error);
 }
 
@@ -74,7 +74,7 @@ result<listening_socket> listen_on(const listen_address& where) {
   auto refuse = [&where](int error) {
     return failure{errc::invalid_configuration, "cannot listen on " + where.host + " port "
                                                   + std::to_string(where.port) + ": "
-                                                  + text_of(error)};
+                                                  + error_text(error)};
   };
   auto found = look_up(where.host, where.port, AI_NUMERICHOST | AI_PASSIVE);
   if (!found)
@@ -121,7 +121,7 @@ result<socket_handle> connect_to(const std::string& host, uint16_t port,
     if (error == 0)
       return socket;
   }
-  return failure{errc::internal_error, text_of(error)};
+  return failure{errc::internal_error, error_text(error)};
 }
 
 } // namespace tidings::cluster

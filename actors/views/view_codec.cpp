@@ -22,7 +22,7 @@ std::string cut_names(const std::string& names, size_t bytes_max) {
 }
 
 /// One that asked for very many topics must not keep the others out of an answer.
-json to_json(const connection_info& x, size_t names_bytes_max) {
+json view_json(const connection_info& x, size_t names_bytes_max) {
   auto topics = cut_names(x.topics, names_bytes_max);
   auto types = cut_names(x.types, names_bytes_max);
   auto truncated = topics.size() < x.topics.size() || types.size() < x.types.size();
@@ -62,7 +62,7 @@ connection_info to_connection(const json& x) {
   return y;
 }
 
-json to_json(const event_trace& x) {
+json view_json(const event_trace& x) {
   json y{{"id", x.id}, {"time", x.time_ms}, {"topics", x.topics}};
   if (x.gone) {
     y["gone"] = to_string(*x.gone);
@@ -122,7 +122,7 @@ struct answer_writer {
     std::string list;
     auto more = x.more;
     for (auto& one : x.found) {
-      auto text = dump(to_json(one, bytes_max / 8));
+      auto text = dump(view_json(one, bytes_max / 8));
       if (!list.empty() && list.size() + text.size() > bytes_max) {
         more = true;
         break;
@@ -139,13 +139,13 @@ struct answer_writer {
   }
 
   std::string operator()(const delivery_report& x) const {
-    json y{{"event", to_json(x.event)},
+    json y{{"event", view_json(x.event)},
            {"outcome", to_string(x.outcome)},
            {"behind", x.behind},
            {"forgotten", x.forgotten_ms},
            {"certain", x.is_certain}};
     if (x.stream)
-      y["stream"] = to_json(*x.stream, bytes_max / 8);
+      y["stream"] = view_json(*x.stream, bytes_max / 8);
     return dump(y);
   }
 };

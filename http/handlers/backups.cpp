@@ -26,7 +26,7 @@ backup_piece parse_path(const request& x) {
   return piece;
 }
 
-std::string render(const backup_listing& x) {
+std::string render_backup(const backup_listing& x) {
   std::string out = "{\"id\":\"" + to_hex(x.id) + "\",\"files\":[";
   for (auto& file : x.files) {
     if (out.back() != '[')
@@ -44,7 +44,7 @@ public:
   void begin(request_context& c, request&) override {
     c.local_shard().others().hold_backup(
       later(c, [](request_context& to, const result<backup_listing>& x) {
-        to.respond(x ? json_response(render(*x), 201) : problem(x.error()));
+        to.respond(x ? json_response(render_backup(*x), 201) : problem(x.error()));
       }));
   }
 };

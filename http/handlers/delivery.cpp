@@ -30,7 +30,7 @@ result<delivery_query> parse_question(const request& x) {
   return y;
 }
 
-void append_event(std::string& out, const event_trace& x) {
+void append_trace(std::string& out, const event_trace& x) {
   out += "{\"id\":";
   append_json_string(out, x.id);
   if (x.time_ms != 0)
@@ -105,7 +105,7 @@ private:
     if (evidence.event.id.empty())
       out += "null";
     else
-      append_event(out, evidence.event);
+      append_trace(out, evidence.event);
     out += ",\"stream\":";
     if (evidence.stream)
       append_connection(out, found.member, *evidence.stream);

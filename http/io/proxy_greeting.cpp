@@ -29,7 +29,7 @@ constexpr size_t binary_bytes_max = 4096; // with what load balancers add behind
 
 using reading = result<std::optional<proxy_greeting>>;
 
-failure refuse(const char* why) {
+failure bad_greeting(const char* why) {
   return {errc::invalid_request, why};
 }
 
@@ -42,7 +42,7 @@ reading parse_text(std::string_view received) {
   auto end = received.substr(0, text_bytes_max).find("\r\n");
   if (end == received.npos) {
     if (received.size() >= text_bytes_max)
-      return refuse("the line is too long");
+      return bad_greeting("the line is too long");
     return std::optional<proxy_greeting>{};
   }
   proxy_greeting x;
@@ -54,19 +54,19 @@ reading parse_text(std::string_view received) {
   for (size_t i = 0; i < words.size(); ++i) {
     auto blank = line.find(' ');
     if ((blank == line.npos) != (i + 1 == words.size()))
-      return refuse("the line does not have five words");
+      return bad_greeting("the line does not have five words");
     words[i] = line.substr(0, blank);
     line.remove_prefix(blank == line.npos ? line.size() : blank + 1);
   }
   auto v4 = words[0] == "TCP4";
   if (!v4 && words[0] != "TCP6")
-    return refuse("the line is about neither TCP4 nor TCP6");
+    return bad_greeting("the line is about neither TCP4 nor TCP6");
   for (auto address : {words[1], words[2]})
     if (!ip_address::parse(address) || (address.find(':') == address.npos) != v4)
-      return refuse("the line holds something else than two addresses of its kind");
+      return bad_greeting("the line holds something else than two addresses of its kind");
   for (auto text : {words[3], words[4]})
     if (auto port = parse_unsigned(text); !port || *port > 65'535 || text.size() > 5)
-      return refuse("the line holds something else than two ports");
+      return bad_greeting("the line holds something else than two ports");
   x.client = std::string{words[1]} + ':' + std::string{words[3]};
   return std::optional{std::move(x)};
 }
@@ -79,9 +79,9 @@ reading parse_binary(std::string_view received) {
   proxy_greeting x;
   x.bytes = binary_head_bytes + number(received.substr(14));
   if (version_and_command != 0x20 && version_and_command != 0x21)
-    return refuse("its version or command is unknown");
+    return bad_greeting("its version or command is unknown");
   if (x.bytes > binary_bytes_max)
-    return refuse("it is too long");
+    return bad_greeting("it is too long");
   if (received.size() < x.bytes)
     return std::optional<proxy_greeting>{};
   constexpr uint8_t tcp4 = 0x11;
@@ -91,7 +91,7 @@ reading parse_binary(std::string_view received) {
   size_t address_bytes = family == tcp4 ? 4 : 16;
   auto block = received.substr(binary_head_bytes, x.bytes - binary_head_bytes);
   if (block.size() < 2 * address_bytes + 4)
-    return refuse("it is too short for its addresses");
+    return bad_greeting("it is too short for its addresses");
   std::array<char, INET6_ADDRSTRLEN> text{};
   inet_ntop(family == tcp4 ? AF_INET : AF_INET6, block.data(), text.data(), text.size());
   x.client =
@@ -174,7 +174,7 @@ result<std::optional<proxy_greeting>> parse_proxy_greeting(std::string_view rece
     return parse_text(received);
   if (begins(binary_begin))
     return parse_binary(received);
-  return refuse("it begins with something else");
+  return bad_greeting("it begins with something else");
 }
 
 void read_proxy_greeting(tcp::socket& socket, std::function<void(error_code, std::string)> done) {

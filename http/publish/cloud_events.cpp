@@ -17,7 +17,7 @@ namespace {
 
 constexpr size_t attribute_bytes_max = 4096;
 
-failure refuse(std::string why) {
+failure bad_event(std::string why) {
   return {errc::invalid_event, std::move(why)};
 }
 
@@ -38,14 +38,14 @@ bool is_attribute_name(std::string_view x) noexcept {
 /// Checks one attribute and takes it over if it matters.
 status take(attributes& to, const std::string& name, std::string_view text) {
   if (!is_attribute_name(name))
-    return refuse("'" + for_log(name) + "' is not the name of a CloudEvents attribute");
+    return bad_event("'" + for_log(name) + "' is not the name of a CloudEvents attribute");
   if (text.empty() || text.size() > attribute_bytes_max || !is_utf8(text) || !is_single_line(text))
-    return refuse("the CloudEvents attribute '" + for_log(name)
-                  + "' must be one line of 1 to 4096 bytes");
+    return bad_event("the CloudEvents attribute '" + for_log(name)
+                     + "' must be one line of 1 to 4096 bytes");
   if (name == "specversion" && text != "1.0")
-    return refuse("only version 1.0 of CloudEvents is supported");
+    return bad_event("only version 1.0 of CloudEvents is supported");
   if (name == "time" && !parse_rfc3339(text))
-    return refuse("the CloudEvents attribute 'time' must be an RFC 3339 time");
+    return bad_event("the CloudEvents attribute 'time' must be an RFC 3339 time");
   if (name == "id")
     to.id = text;
   else if (name == "source")
@@ -61,7 +61,7 @@ status take(attributes& to, const std::string& name, std::string_view text) {
 result<publication> finish(event_draft& draft, const attributes& x, const request& from,
                            const limits_config& limits) {
   if (x.id.empty() || x.source.empty() || x.type.empty())
-    return refuse("a CloudEvent needs id, source, type and specversion");
+    return bad_event("a CloudEvent needs id, source, type and specversion");
   if (auto why = draft.set_type(x.type))
     return *why;
   if (auto why = draft.set_id(x.id))
@@ -115,7 +115,7 @@ result<publication> parse_structured(std::string_view json, const request& from,
     if (x.name == "data_base64") {
       ++data;
       if (x.kind != json_kind::string || !from_base64(x.text()))
-        return refuse("'data_base64' must be base64 text");
+        return bad_event("'data_base64' must be base64 text");
       continue;
     }
     if (x.kind == json_kind::null)
@@ -125,16 +125,16 @@ result<publication> parse_structured(std::string_view json, const request& from,
                  || x.name == "datacontenttype" || x.name == "dataschema";
     if (x.kind == json_kind::object || x.kind == json_kind::array
         || (known && x.kind != json_kind::string))
-      return refuse("the CloudEvents attribute '" + for_log(x.name) + "' must be a string");
+      return bad_event("the CloudEvents attribute '" + for_log(x.name) + "' must be a string");
     if (auto why =
           take(found, x.name, x.kind == json_kind::string ? x.text() : std::string{x.source}))
       return *why;
     version |= x.name == "specversion";
   }
   if (!version)
-    return refuse("a CloudEvent needs id, source, type and specversion");
+    return bad_event("a CloudEvent needs id, source, type and specversion");
   if (data > 1)
-    return refuse("'data' and 'data_base64' exclude each other");
+    return bad_event("'data' and 'data_base64' exclude each other");
   event_draft draft;
   auto whole = scan_value(json);
   whole->append_compact(draft.made.content.data);
@@ -202,10 +202,10 @@ result<publication> parse_binary_cloud_event(request& x, const limits_config& li
     name.erase(0, 3);
     auto value = decode_header({field.value().data(), field.value().size()});
     if (!value)
-      return refuse("the header 'ce-" + for_log(name) + "' is not valid");
+      return bad_event("the header 'ce-" + for_log(name) + "' is not valid");
     if (name == "datacontenttype" || name == "data"
         || !values.emplace(name, std::move(*value)).second)
-      return refuse("the header 'ce-" + for_log(name) + "' is repeated or not allowed");
+      return bad_event("the header 'ce-" + for_log(name) + "' is repeated or not allowed");
   }
   attributes found;
   event_draft draft;
@@ -216,7 +216,7 @@ result<publication> parse_binary_cloud_event(request& x, const limits_config& li
     append_member(out, name, value);
   }
   if (!values.contains("specversion"))
-    return refuse("a CloudEvent needs id, source, type and specversion");
+    return bad_event("a CloudEvent needs id, source, type and specversion");
   auto header = x.field("Content-Type");
   auto type = parse_media_type(header);
   if (!type || !is_utf8(header)) // it goes into the event

@@ -66,7 +66,7 @@ options parse(char** argument) {
   return result;
 }
 
-void add(simulation::counts& to, const simulation::counts& x) {
+void add_counts(simulation::counts& to, const simulation::counts& x) {
   to.published += x.published;
   to.quorum_acknowledged += x.quorum_acknowledged;
   to.copies += x.copies;
@@ -102,7 +102,7 @@ int main(int, char** arguments) {
     simulation x(seed, wanted.which, false);
     x.run();
     steps += x.steps();
-    add(all, x.counted());
+    add_counts(all, x.counted());
     if (wanted.verbose)
       std::cout << "seed " << seed << ": " << x.steps() << " steps " << x.violation() << "\n";
     if (x.violation().empty())
