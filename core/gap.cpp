@@ -16,6 +16,8 @@ const char* to_string(gap_reason x) noexcept {
       return "lost";
     case gap_reason::unknown_cursor:
       return "unknown_cursor";
+    case gap_reason::imported:
+      return "imported";
   }
   return "unknown";
 }

@@ -26,4 +26,8 @@ std::string key_of_imported(const event_id& id) {
   return key;
 }
 
+std::string_view node_of_imported(std::string_view key) noexcept {
+  return key.substr(0, imported_keys.size() + 2 * sizeof(event_id::node));
+}
+
 } // namespace tidings

@@ -4,6 +4,7 @@
 #include "storage/backup/checkpoint.hpp"
 #include "storage/erasure/erasure_sweep.hpp"
 #include "storage/erasure/known_erasures.hpp"
+#include "storage/indexes/imported_ids.hpp"
 #include "storage/indexes/topic_listing.hpp"
 #include "storage/keys.hpp"
 #include "storage/log/entry_presenter.hpp"
@@ -268,7 +269,12 @@ result<read_outcome> rocksdb_event_store::read(const read_request& what, record_
 }
 
 result<resolved_cursor> rocksdb_event_store::resolve(const cursor& x, const subscription&) const {
-  return impl_->store.index->resolve(x, incarnation(), last());
+  auto& store = impl_->store;
+  auto is_ours = [&](auto& part) { return store.heads->slot_of(part.node).has_value(); };
+  if (std::none_of(x.components().begin(), x.components().end(), is_ours))
+    if (auto found = resolve_imported(*store.db, x, store.clock->read_now_ms()))
+      return *found;
+  return store.index->resolve(x, incarnation(), last());
 }
 
 cursor rocksdb_event_store::cursor_at(lsn x) const {

@@ -166,7 +166,8 @@ private:
       is_ready_ = said.value("recovered", true); // else a gap comes first
     if (x.type == "tidings.gap") {
       is_ready_ = true;
-      tell("events are missing here (" + reason + "): " + *x.data);
+      tell(reason == "imported" ? "going on with the events that this broker has imported"
+                                : "events are missing here (" + reason + "): " + *x.data);
     }
     if (x.type == "tidings.trouble")
       tell(reason.empty()

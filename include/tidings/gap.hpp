@@ -15,6 +15,7 @@ enum class gap_reason : uint8_t {
   lagged,         ///< the reader asked not to be sent what it could not take
   lost,           ///< this node lost them (restored or salvaged store, unsynced tail)
   unknown_cursor, ///< the id is not one of ours
+  imported,       ///< it is of a broker of which only the imported events are known
 };
 
 const char* to_string(gap_reason x) noexcept;

@@ -39,4 +39,7 @@ inline constexpr std::string_view imported_keys = "x:";
 /// so that the store can see at once that it has none of many.
 std::string key_of_imported(const event_id& id);
 
+/// The beginning of such a key that all events of its node share.
+std::string_view node_of_imported(std::string_view key) noexcept;
+
 } // namespace tidings

@@ -7,6 +7,7 @@
 #include "storage/meta_names.hpp"
 #include "storage/rocksdb_failure.hpp"
 #include "tidings/bytes.hpp"
+#include "tidings/publication.hpp"
 
 #include <algorithm>
 #include <memory>
@@ -51,6 +52,7 @@ void log_writer::begin() {
   batch_.Clear();
   keys_.clear();
   told_.clear();
+  imports_.begin();
   moved_ = heads_.by_slot();
   implied_ = heads_.implied();
 }
@@ -303,7 +305,8 @@ status log_writer::put(const log_entry& x, std::string_view key, uint64_t finger
     return failed;
   if (key.empty() || known.keeps_answer)
     return std::nullopt;
-  auto begin_ms = x.body.empty() ? end_.arrived_ms : x.content.time_ms; // not that of an old event
+  auto is_imported = key.starts_with(imported_keys); // its time may be long ago
+  auto begin_ms = x.body.empty() || is_imported ? end_.arrived_ms : x.content.time_ms;
   idempotency_entry made{begin_ms + settings_.idempotency_window_ms,
                          heads_.slot_of(x.content.node).value_or(0),
                          position,
@@ -312,6 +315,8 @@ status log_writer::put(const log_entry& x, std::string_view key, uint64_t finger
                          fingerprint};
   encode_idempotency(entry, made);
   batch_.Put(db_.at(family::key), slice(key), entry);
+  if (is_imported)
+    imports_.add(batch_, key, entry);
   if (mailboxes_.is_shared()) // alone, no record comes twice
     keys_.insert_or_assign(std::string{key}, made);
   return std::nullopt;

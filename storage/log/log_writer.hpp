@@ -1,6 +1,7 @@
 #pragma once
 
 #include "storage/database.hpp"
+#include "storage/indexes/imported_ids.hpp"
 #include "storage/indexes/origin_heads.hpp"
 #include "storage/indexes/origin_index.hpp"
 #include "storage/keys.hpp"
@@ -189,6 +190,7 @@ private:
   std::shared_ptr<const implied_heads> implied_ = heads_.implied(); // what the batch leaves out
   retention_batch retention_;
   mailbox_batch mailboxes_;
+  import_order imports_{db_};
   rocksdb::WriteBatch batch_;
   std::map<std::string, idempotency_entry, std::less<>> keys_; // in the batch
   std::string key_;

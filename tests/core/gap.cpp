@@ -31,6 +31,7 @@ CAF_TEST(every reason has its name) {
   CAF_CHECK_EQUAL(to_string(gap_reason::evicted), std::string{"evicted"});
   CAF_CHECK_EQUAL(to_string(gap_reason::lagged), std::string{"lagged"});
   CAF_CHECK_EQUAL(to_string(gap_reason::lost), std::string{"lost"});
+  CAF_CHECK_EQUAL(to_string(gap_reason::imported), std::string{"imported"});
   CAF_CHECK_EQUAL(to_string(gap_reason::unknown_cursor), std::string{"unknown_cursor"});
 }
 

@@ -8,6 +8,7 @@ import subprocess
 from support import settings
 from support.broker import environment, run_tidings, temporary_folder
 from support.case import OwnBrokerTest
+from support.cluster import Cluster
 from support.relay import BreakingRelay
 from support.waiting import eventually
 
@@ -76,6 +77,56 @@ class Export(OwnBrokerTest):
         for _ in range(2):
             self.take(new.url)
             self.assertEqual({user: states(new, user) for user in before}, before)
+
+    def goes_on(self, broker, place, rest):
+        with broker.stream("/topics/t", {"Last-Event-ID": place}) as stream:
+            gap = stream.control("tidings.gap")
+            self.assertEqual((gap["reason"], gap["from"]), ("imported", place))
+            self.assertEqual([stream.event().data for _ in rest], rest)
+        for since in (place, gap["to"]):
+            self.assertEqual([x["data"] for x in broker.log_events("/topics/t", since=since)], rest)
+
+    def test_clients_go_on_where_they_were(self):
+        old, new = self.broker(options=QUICK), self.broker(options=QUICK)
+        said, places = [], []
+        for number in range(6):
+            places.append(old.page("/events?since=now")["next"])
+            said.append(f"event {number}")
+            old.post("/topics/t", said[-1])
+            if number % 2:
+                old.post("/topics/left-out", "x")
+            if number == 2:
+                old.stop()
+                old.start()
+        places.append(old.page("/events?since=now")["next"])
+        self.export(old, "t")
+        for _ in range(2):
+            self.take(new.url)
+        new.stop()
+        new.start()
+        new.post("/topics/t", "new")
+        for count, place in enumerate(places):
+            self.goes_on(new, place, [*said[count:], "new"])
+
+    def test_clients_of_a_cluster_go_on_at_each_member_of_another(self):
+        old = Cluster(self).start()
+        said, places = [], []
+        for node in [*old, *old]:
+            said.append(f"event {len(said)}")
+            node.post("/topics/t", said[-1])
+            old.wait_equal()
+            places.append(node.page("/events?since=now")["next"])
+        events = self.export(old.nodes[0])
+        old.stop()
+        with open(self.path, "w") as file:  # older than any key
+            file.writelines(json.dumps({**x, "time": "2020-01-01T00:00:00Z"}) + "\n" for x in events)
+        new = Cluster(self).start()
+        for node in new:
+            self.take(node.url)
+            new.wait_equal()
+        for node in new:
+            for count, place in enumerate(places, 1):
+                self.goes_on(node, place, said[count:])
 
     def test_a_repeat_stores_nothing_twice(self):
         old, new = self.broker(options=QUICK), self.broker(options=QUICK)

@@ -1,0 +1,43 @@
+#pragma once
+
+#include "storage/database.hpp"
+#include "tidings/event_store.hpp"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace tidings::storage {
+
+// The keys of imported events lead from their ids on another broker to their positions here.
+
+/// Where a reader goes on whose cursor is of the broker that events were imported from: behind the
+/// last that it covers.
+/// @returns nullopt if there is no such place, or nobody can tell any more
+std::optional<resolved_cursor> resolve_imported(const database& db, const cursor& x,
+                                                int64_t now_ms);
+
+/// Marks the nodes whose events are imported in another order than they had: no place in the log
+/// parts what their readers have seen from the rest.
+class import_order {
+public:
+  explicit import_order(const database& db) : db_(db) {
+    // nop
+  }
+
+  /// Begins a batch.
+  void begin() {
+    greatest_.clear();
+  }
+
+  /// @param entry what is stored under the key; the mark lasts as long
+  void add(rocksdb::WriteBatch& to, std::string_view key, std::string_view entry);
+
+private:
+  const database& db_;
+  std::map<std::string, std::string, std::less<>> greatest_; // key, of the nodes in the batch
+};
+
+} // namespace tidings::storage
