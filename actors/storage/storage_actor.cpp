@@ -240,6 +240,29 @@ private:
            });
   }
 
+  /// Answers go last: who has one may open a stream on another shard at once, which should begin
+  /// behind the event.
+  void notify(commit_group::outcome& done) {
+    std::vector<commit_notice> notices(env_.shards.size(), {done.batch, {}});
+    std::vector<publish_ptr> of_others;
+    for (auto& x : done.answered) {
+      auto is_of_others = awaits_quorum(*x) || askers_.contains(x.get());
+      auto& to = is_of_others ? of_others : notices[x->shard].answers;
+      to.push_back(std::move(x));
+    }
+    for (size_t i = 0; i < notices.size(); ++i)
+      if (done.batch && notices[i].answers.empty())
+        self_->send(env_.shards[i], notices[i]);
+    for (size_t i = 0; i < notices.size(); ++i)
+      if (!notices[i].answers.empty())
+        self_->send(env_.shards[i], std::move(notices[i]));
+    for (auto& x : of_others)
+      if (awaits_quorum(*x))
+        self_->send(listener_, std::move(x));
+      else
+        answer_asker(x);
+  }
+
   /// Durable first, answered and visible second.
   void commit() {
     if (group_->empty())
@@ -261,17 +284,7 @@ private:
     is_unmarked_ = is_unmarked_ || outcome.batch;
     if (!outcome.done.empty() && env_.on_received)
       show_received(*outcome.batch);
-    std::vector<commit_notice> notices(env_.shards.size());
-    for (auto& x : outcome.answered)
-      if (awaits_quorum(*x))
-        self_->send(listener_, std::move(x));
-      else if (!answer_asker(x))
-        notices[x->shard].answers.push_back(std::move(x));
-    for (size_t i = 0; i < notices.size(); ++i) {
-      notices[i].batch = outcome.batch;
-      if (notices[i].batch || !notices[i].answers.empty())
-        self_->send(env_.shards[i], std::move(notices[i]));
-    }
+    notify(outcome);
     if (outcome.broken)
       give_up(*outcome.broken);
     else if (listener_)

@@ -33,6 +33,19 @@ struct watched_store : fake_store {
   std::thread::id syncing;
 };
 
+publish_ptr make_publish(durability level, size_t bytes, size_t events) {
+  auto x = std::make_shared<publish_request>();
+  for (size_t i = 0; i < events; ++i) {
+    auto& item = x->items.emplace_back();
+    item.topic = "t";
+    item.what.content.topics = {"t"};
+    item.what.content.data.assign(bytes, 'x');
+    item.level = level;
+    item.ephemeral = false;
+  }
+  return x;
+}
+
 struct fixture {
   fixture() {
     storage_environment env;
@@ -41,6 +54,7 @@ struct fixture {
     env.stats = std::make_shared<statistics>();
     env.cfg = std::make_shared<config>();
     env.now_ms = [] { return int64_t{0}; };
+    env.shards.assign(3, caf::actor_cast<shard_actor>(shards));
     aut = spawn_storage(sys, std::move(env));
     sync(); // it has started
   }
@@ -48,6 +62,7 @@ struct fixture {
   ~fixture() {
     caf::anon_send_exit(aut, caf::exit_reason::user_shutdown);
     aut = nullptr;
+    shards->unregister_from_system();
     sys.await_all_actors_done();
   }
 
@@ -63,15 +78,7 @@ struct fixture {
   /// Publishes events from a thread that has time to spare.
   /// @returns whether this thread wrote them
   bool writes_here(durability level, size_t bytes = 5, size_t events = 1) {
-    auto x = std::make_shared<publish_request>();
-    for (size_t i = 0; i < events; ++i) {
-      auto& item = x->items.emplace_back();
-      item.topic = "t";
-      item.what.content.topics = {"t"};
-      item.what.content.data.assign(bytes, 'x');
-      item.level = level;
-      item.ephemeral = false;
-    }
+    auto x = make_publish(level, bytes, events);
     {
       caf::scoped_actor self{sys};
       idle_thread here;
@@ -91,6 +98,7 @@ struct fixture {
   caf::actor_system sys{cfg};
   serial_unit unit{sys, "test", true};
   std::shared_ptr<watched_store> store = std::make_shared<watched_store>();
+  caf::scoped_actor shards{sys}; // one for all, which shows in what order they are told
   storage_actor aut;
 };
 
@@ -107,6 +115,19 @@ CAF_TEST(what waits for the disk is written at home) {
   CAF_CHECK(!writes_here(durability::fsync));
   CAF_CHECK(store->syncing != std::this_thread::get_id());
   CAF_CHECK(writes_here(durability::written));
+}
+
+CAF_TEST(the shard that answers is the last to be told) {
+  for (uint32_t asking = 0; asking < 3; ++asking) {
+    auto x = make_publish(durability::fsync, 5, 1);
+    x->shard = asking;
+    caf::anon_send(aut, x);
+    for (auto answers : {0u, 0u, 1u})
+      shards->receive([&](const commit_notice& notice) {
+        CAF_CHECK(notice.batch != nullptr);
+        CAF_CHECK_EQUAL(notice.answers.size(), answers);
+      });
+  }
 }
 
 CAF_TEST(what is much is written at home) {
