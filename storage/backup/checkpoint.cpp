@@ -42,7 +42,11 @@ public:
   deletion_pause& operator=(const deletion_pause&) = delete;
 
   ~deletion_pause() {
-    db_.EnableFileDeletions(false);
+#if ROCKSDB_MAJOR >= 9
+    db_.EnableFileDeletions();
+#else
+    db_.EnableFileDeletions(false); // without force, as later versions do
+#endif
   }
 
 private:
