@@ -5,6 +5,7 @@
 #include "storage/meta_names.hpp"
 #include "storage/rocksdb_failure.hpp"
 #include "storage/upkeep/due_collector.hpp"
+#include "storage/upkeep/quota.hpp"
 #include "storage/upkeep/space_guard.hpp"
 #include "tidings/descriptors.hpp"
 #include "tidings/units.hpp"
@@ -142,6 +143,7 @@ rocksdb::Status renew_origins(rocksdb::DB& db, const rocksdb::ColumnFamilyOption
 
 rocksdb::DBOptions database_options(const storage_config& settings, bool create) {
   rocksdb::DBOptions x;
+  x.env = env_beside_trials();
   x.create_if_missing = create;
   x.create_missing_column_families = create; // a family that is missing later has been lost
 

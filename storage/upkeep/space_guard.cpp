@@ -2,15 +2,12 @@
 
 #include "logging/logger.hpp"
 #include "storage/files.hpp"
+#include "storage/upkeep/quota.hpp"
 #include "tidings/units.hpp"
 
 #include <algorithm>
 #include <cerrno>
-#include <fcntl.h>
-#include <linux/magic.h>
 #include <sys/statvfs.h>
-#include <sys/vfs.h>
-#include <unistd.h>
 #include <utility>
 
 namespace tidings::storage {
@@ -22,12 +19,6 @@ constexpr int64_t pause_between_warnings_ms = 60'000;
 
 std::string in_mebibytes(uint64_t x) {
   return std::to_string(x / mebibyte) + " MiB";
-}
-
-/// There, blocks that are reserved are pages that are cleared.
-bool is_in_memory(int file) {
-  struct statfs x;
-  return ::fstatfs(file, &x) == 0 && x.f_type == TMPFS_MAGIC;
 }
 
 /// What the database may need at once, and some more.
@@ -148,25 +139,8 @@ space_guard::probe file_system_of(std::string directory) {
 }
 
 space_guard::allowance quota_of(std::string directory) {
-  return [directory = std::move(directory)](uint64_t wanted) {
-    auto file = ::open(directory.c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600);
-    if (file < 0)
-      return wanted;
-    auto is_refused = [file](uint64_t bytes) {
-      auto failed = ::fallocate(file, 0, 0, static_cast<off_t>(bytes)) != 0 && errno == EDQUOT;
-      return ::ftruncate(file, 0) != 0 || failed;
-    };
-    uint64_t least = 0;
-    auto most = wanted;
-    if (is_in_memory(file) || !is_refused(wanted))
-      least = wanted;
-    while (most - least > mebibyte) {
-      auto half = least + (most - least) / 2;
-      (is_refused(half) ? most : least) = half;
-    }
-    ::close(file);
-    return least;
-  };
+  return
+    [directory = std::move(directory)](uint64_t wanted) { return try_quota(directory, wanted); };
 }
 
 } // namespace tidings::storage

@@ -47,12 +47,13 @@ class FullDisk(OwnBrokerTest):
         disk = QuotaDisk(self, 200)
         broker = self.broker(options={"storage.write-buffer-bytes": "2MiB", "topics.level": "written"}, data_dir=disk.folder())
         body, acknowledged = os.urandom(120_000).hex(), 0
-        while (answer := broker.post("/topics/t", body)).status == 201:
-            acknowledged += 1
-        self.assert_problem(answer, 507, "storage_full")
+        while (readiness := broker.get("/readyz")).status == 200:  # a flush may give some room back
+            while (answer := broker.post("/topics/t", body)).status == 201:
+                acknowledged += 1
+            self.assert_problem(answer, 507, "storage_full")
         self.assertGreater(acknowledged, 100)
         self.assertGreater(disk.free(), 200 * MIB, "the file system itself has room")
-        self.assertEqual(broker.get("/readyz").json["reason"], "storage_full")
+        self.assertEqual(readiness.json["reason"], "storage_full")
         disk.allow(400)
         eventually(broker.is_ready, 10, "publishing resumes by itself")
         self.assertEqual(broker.post("/topics/t", "after").status, 201)
