@@ -166,6 +166,8 @@ void commit_group::enlist(publish_item& x, int64_t now_ms) {
   entry.content.content.ephemeral = x.ephemeral;
   if (x.what.imported)
     entry.content.time_ms = x.what.imported->time_ms;
+  else if (auto expiry = entry.content.content.expires_at_ms)
+    entry.ttl_ms = expiry - now_ms;
   entry.key = x.what.key;
   entry.fingerprint = x.what.fingerprint;
   entry.retention = std::move(x.retention);

@@ -36,6 +36,9 @@ struct topic_retention {
 struct log_entry {
   record content; ///< position, origin, chain, and a time that is not there, are set by `append`
 
+  /// If not 0, `append` sets the expiry too: by the same reading of the clock as the time.
+  int64_t ttl_ms = 0;
+
   /// Repeats within the window are answered with the first result; empty: none. Scoped by whoever
   /// made it.
   std::string key;

@@ -66,6 +66,8 @@ status log_writer::build(std::span<log_entry> entries) {
   decoded_entry foreign;
   for (auto& x : entries) {
     auto& content = x.content;
+    if (x.ttl_ms != 0)
+      content.content.expires_at_ms = now + x.ttl_ms;
     if (auto failed = mailboxes_.put_changes(batch_, x.changes))
       return failed;
     if (!x.body.empty()) {

@@ -154,6 +154,15 @@ class PublishToTopic(BrokerTest):
                         link.send(b"x" * size)
                     self.assert_problem(link.read_response(), 413, "payload_too_large")
 
+    def test_an_event_lives_for_exactly_its_ttl_however_long_its_commit_takes(self):
+        for n in range(10):
+            topic = f"{self.topic}:{n}"
+            events = [{"topic": topic, "data": "x", "ttl": "1h", "key": f"{topic}:{i}"} for i in range(1000)]
+            self.post("/events", json.dumps(events), {"Content-Type": "application/json"})
+            lives = {datetime.datetime.fromisoformat(x["expires"]) - datetime.datetime.fromisoformat(x["time"])
+                     for x in self.page(f"/topics/{topic}")["events"]}
+            self.assertEqual(lives, {datetime.timedelta(hours=1)})
+
     def test_ttl_ends_an_event(self):
         kept = self.publish(self.topic, "kept", "?ttl=1h")
         gone = self.publish(self.topic, "gone", "?ttl=1s")
