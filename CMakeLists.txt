@@ -5,11 +5,13 @@ option(TIDINGS_TESTS "Build the tests" ON)
 option(TIDINGS_BENCH "Build the benchmarks" ON)
 option(TIDINGS_FUZZ "Build the fuzzers, with clang, and what they try so that they see where they get" OFF)
 option(TIDINGS_PRECOMPILE "Read the large headers of others once; without it, a source that includes too little is noticed" OFF)
+option(TIDINGS_THREE_UNITS "Compile all layers as three units: the least work for few cores, see cmake/layers.cmake" OFF)
 set(TIDINGS_SANITIZE "" CACHE STRING "Comma list for -fsanitize=, for instance address,undefined")
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_VISIBILITY_INLINES_HIDDEN ON) # or RocksDB would call our copies of std::string, which may be slower
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 list(APPEND CMAKE_MODULE_PATH "${CMAKE_SOURCE_DIR}/cmake")
 
@@ -37,7 +39,7 @@ endif()
 
 find_package(Threads REQUIRED)
 find_package(CAF 0.17.6 REQUIRED COMPONENTS core io)
-find_package(Boost 1.74 REQUIRED)
+find_package(Boost 1.74 CONFIG REQUIRED)
 find_package(CURL 7.85 REQUIRED)
 find_package(RocksDB REQUIRED)
 find_package(nlohmann_json REQUIRED)
@@ -53,43 +55,6 @@ pkg_check_modules(XXHASH REQUIRED IMPORTED_TARGET libxxhash)
 find_library(RE2 re2 REQUIRED) # with the Abseil of Debian 13, pkg-config takes minutes for it
 pkg_check_modules(TCMALLOC REQUIRED IMPORTED_TARGET libtcmalloc_minimal)
 
-# The arrows of docs/architecture.md: a library links exactly what it may know.
-
-file(GLOB CORE_SOURCES CONFIGURE_DEPENDS core/*.cpp)
-add_library(tidings-core STATIC ${CORE_SOURCES})
-target_include_directories(tidings-core PUBLIC include PRIVATE core)
-target_link_libraries(tidings-core PUBLIC Threads::Threads
-  PRIVATE nlohmann_json::nlohmann_json tomlplusplus::tomlplusplus valijson ${RE2})
-
-file(GLOB LOGGING_SOURCES CONFIGURE_DEPENDS logging/*.cpp)
-add_library(tidings-logging STATIC ${LOGGING_SOURCES})
-target_include_directories(tidings-logging PUBLIC ${CMAKE_SOURCE_DIR})
-target_link_libraries(tidings-logging PUBLIC tidings-core spdlog::spdlog)
-
-file(GLOB IDENTITY_SOURCES CONFIGURE_DEPENDS identity/*.cpp)
-add_library(tidings-identity STATIC ${IDENTITY_SOURCES})
-target_include_directories(tidings-identity PUBLIC ${CMAKE_SOURCE_DIR})
-target_link_libraries(tidings-identity PUBLIC tidings-core
-  PRIVATE nlohmann_json::nlohmann_json OpenSSL::Crypto)
-
-file(GLOB_RECURSE STORAGE_SOURCES CONFIGURE_DEPENDS storage/*.cpp)
-add_library(tidings-storage STATIC ${STORAGE_SOURCES})
-target_include_directories(tidings-storage PUBLIC ${CMAKE_SOURCE_DIR})
-target_link_libraries(tidings-storage PUBLIC tidings-core
-  PRIVATE tidings-logging RocksDB::rocksdb-shared OpenSSL::Crypto PkgConfig::XXHASH)
-
-file(GLOB CLUSTER_SOURCES CONFIGURE_DEPENDS cluster/*.cpp)
-add_library(tidings-cluster STATIC ${CLUSTER_SOURCES})
-target_include_directories(tidings-cluster PUBLIC ${CMAKE_SOURCE_DIR})
-target_link_libraries(tidings-cluster PUBLIC tidings-core
-  PRIVATE OpenSSL::SSL OpenSSL::Crypto PkgConfig::XXHASH)
-
-file(GLOB_RECURSE ACTOR_SOURCES CONFIGURE_DEPENDS actors/*.cpp)
-add_library(tidings-actors STATIC ${ACTOR_SOURCES})
-target_include_directories(tidings-actors PUBLIC ${CMAKE_SOURCE_DIR})
-target_link_libraries(tidings-actors PUBLIC tidings-core tidings-cluster CAF::core CAF::io
-  PRIVATE tidings-logging nlohmann_json::nlohmann_json PkgConfig::XXHASH)
-
 # Every file of web/ is served at its name, the pages in folders at that of the folder.
 file(GLOB WEB_NAMES LIST_DIRECTORIES false RELATIVE ${CMAKE_SOURCE_DIR}/web CONFIGURE_DEPENDS
   web/* web/console/* web/welcome/*)
@@ -103,23 +68,32 @@ add_custom_command(OUTPUT ${CMAKE_BINARY_DIR}/web_files.cpp
 # On its own, because scripts/tidy looks at sources of which none is built.
 set_source_files_properties(${CMAKE_BINARY_DIR}/web_files.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
-file(GLOB_RECURSE HTTP_SOURCES CONFIGURE_DEPENDS http/*.cpp)
-add_library(tidings-http STATIC ${HTTP_SOURCES} ${CMAKE_BINARY_DIR}/web_files.cpp)
-target_include_directories(tidings-http PUBLIC ${CMAKE_SOURCE_DIR})
-target_link_libraries(tidings-http PUBLIC tidings-actors tidings-identity Boost::headers OpenSSL::SSL PkgConfig::NGHTTP2
-  PRIVATE tidings-logging nlohmann_json::nlohmann_json PkgConfig::XXHASH prometheus-cpp::core)
-
-file(GLOB_RECURSE CLIENT_SOURCES CONFIGURE_DEPENDS client/*.cpp)
-add_library(tidings-client STATIC ${CLIENT_SOURCES})
-target_include_directories(tidings-client PUBLIC ${CMAKE_SOURCE_DIR})
-target_link_libraries(tidings-client PUBLIC tidings-core CURL::libcurl CLI11::CLI11 nlohmann_json::nlohmann_json
+# The arrows of docs/architecture.md: a layer links exactly what it may know.
+include(layers)
+tidings_layer(core PUBLIC Threads::Threads
+  PRIVATE nlohmann_json::nlohmann_json tomlplusplus::tomlplusplus valijson ${RE2})
+tidings_layer(logging PUBLIC tidings-core spdlog::spdlog)
+tidings_layer(identity PUBLIC tidings-core
+  PRIVATE nlohmann_json::nlohmann_json OpenSSL::Crypto)
+tidings_layer(storage PUBLIC tidings-core
+  PRIVATE tidings-logging RocksDB::rocksdb-shared OpenSSL::Crypto PkgConfig::XXHASH)
+tidings_layer(cluster PUBLIC tidings-core
+  PRIVATE OpenSSL::SSL OpenSSL::Crypto PkgConfig::XXHASH)
+tidings_layer(actors PUBLIC tidings-core tidings-cluster CAF::core CAF::io
+  PRIVATE tidings-logging nlohmann_json::nlohmann_json PkgConfig::XXHASH)
+tidings_layer(http PUBLIC tidings-actors tidings-identity Boost::headers OpenSSL::SSL PkgConfig::NGHTTP2
+  PRIVATE tidings-logging nlohmann_json::nlohmann_json PkgConfig::XXHASH prometheus-cpp::core
+  GENERATED ${CMAKE_BINARY_DIR}/web_files.cpp)
+tidings_layer(client PUBLIC tidings-core CURL::libcurl CLI11::CLI11 nlohmann_json::nlohmann_json
   PRIVATE tomlplusplus::tomlplusplus)
+tidings_layer(server PRIVATE tidings-client tidings-http tidings-identity tidings-storage tidings-logging
+  DEFINITIONS TIDINGS_VERSION="${PROJECT_VERSION}")
 
-file(GLOB SERVER_SOURCES CONFIGURE_DEPENDS server/*.cpp)
-add_executable(tidings ${SERVER_SOURCES})
-target_link_libraries(tidings PRIVATE tidings-client tidings-http tidings-identity tidings-storage tidings-logging
-  CLI11::CLI11 nlohmann_json::nlohmann_json)
-target_compile_definitions(tidings PRIVATE TIDINGS_VERSION="${PROJECT_VERSION}")
+add_executable(tidings server/main.cpp)
+if(TIDINGS_THREE_UNITS) # in their order: of a template that several have, the linker keeps the first, which is the fast one
+  target_link_libraries(tidings PRIVATE $<TARGET_OBJECTS:tidings-units>)
+endif()
+target_link_libraries(tidings PRIVATE tidings-server)
 # A publish is made on one thread and ends on another, which glibc's allocator is slow at. Sanitizers bring their own.
 if(NOT TIDINGS_SANITIZE)
   target_link_libraries(tidings PRIVATE PkgConfig::TCMALLOC)
@@ -137,7 +111,7 @@ if(TIDINGS_PRECOMPILE)
   target_precompile_headers(tidings-http PRIVATE ${standard}
     <boost/asio.hpp> <boost/beast/http.hpp> <caf/all.hpp> <nlohmann/json.hpp> <fmt/format.h>)
   target_precompile_headers(tidings-client PRIVATE ${standard} <CLI/CLI.hpp> <nlohmann/json.hpp>)
-  target_precompile_headers(tidings PRIVATE ${standard} <caf/all.hpp> <CLI/CLI.hpp> <nlohmann/json.hpp> <fmt/format.h>)
+  target_precompile_headers(tidings-server PRIVATE ${standard} <caf/all.hpp> <CLI/CLI.hpp> <nlohmann/json.hpp> <fmt/format.h>)
 endif()
 
 if(TIDINGS_TESTS)

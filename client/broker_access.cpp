@@ -20,7 +20,7 @@ std::string first_of(std::initializer_list<std::string> said) {
   return {};
 }
 
-failure refuse(std::string why) {
+failure bad_access(std::string why) {
   return {errc::invalid_configuration, std::move(why)};
 }
 
@@ -33,15 +33,16 @@ result<std::string> normalize_url(const std::string& text) {
   auto host = url.find("://") + 3;
   auto scheme = to_lower(url.substr(0, host));
   if (scheme != "http://" && scheme != "https://")
-    return refuse("the URL must begin with http:// or https://, not " + for_log(scheme));
+    return bad_access("the URL must begin with http:// or https://, not " + for_log(scheme));
   url.replace(0, host, scheme);
   while (url.size() > scheme.size() && url.back() == '/')
     url.pop_back();
   if (url.size() == scheme.size() || !is_utf8(url) || !is_single_line(url)
       || url.find_first_of(" ?#") != url.npos)
-    return refuse(in_quotes(text) + " is not the URL of a broker, such as http://127.0.0.1:7300");
+    return bad_access(in_quotes(text)
+                      + " is not the URL of a broker, such as http://127.0.0.1:7300");
   if (url.substr(0, url.find('/', scheme.size())).find('@') != url.npos)
-    return refuse("the URL must not hold a password: use --token or TIDINGS_TOKEN");
+    return bad_access("the URL must not hold a password: use --token or TIDINGS_TOKEN");
   return url;
 }
 
@@ -74,7 +75,7 @@ result<broker_access> find_broker(const access_wish& said, const access_wish& en
   auto token =
     std::string{trim(first_of({said.token, named.token, environment.token, usual.token}))};
   if (!is_utf8(token) || !is_single_line(token))
-    return refuse("the token must be one line");
+    return bad_access("the token must be one line");
   return broker_access{*std::move(url), std::move(token),
                        first_of({said.authority, named.authority, usual.authority})};
 }

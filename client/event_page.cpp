@@ -1,6 +1,6 @@
 #include "client/event_page.hpp"
 
-#include "client/json_text.hpp"
+#include "tidings/json_text.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,7 +1,7 @@
 #include "client/listing.hpp"
 
-#include "client/json_text.hpp"
 #include "client/table.hpp"
+#include "tidings/json_text.hpp"
 
 #include <ostream>
 

@@ -1,7 +1,7 @@
 #include "client/received_event.hpp"
 
-#include "client/json_text.hpp"
 #include "client/printable.hpp"
+#include "tidings/json_text.hpp"
 #include "tidings/text.hpp"
 
 #include <nlohmann/json.hpp>

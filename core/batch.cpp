@@ -63,7 +63,7 @@ void append_content(std::string& out, const envelope& x) {
     append_json_string(out, x.data);
 }
 
-size_t payload_bytes(const event& x) noexcept {
+size_t content_bytes(const event& x) noexcept {
   auto sum = x.type.size() + x.id.size() + x.data.size();
   for (auto& topic : x.topics)
     sum += topic.size();
@@ -184,7 +184,7 @@ committed_batch::committed_batch(cursor before, bool is_member, std::vector<reco
   weight_ = sizeof *this;
   for (auto& x : records_)
     weight_ += sizeof x + x.content.topics.size() * sizeof(std::string)
-               + 2 * payload_bytes(x.content) + sizeof(span) + wire_overhead;
+               + 2 * content_bytes(x.content) + sizeof(span) + wire_overhead;
 }
 
 cursor committed_batch::cursor_at(size_t i) const {
@@ -206,7 +206,7 @@ const committed_batch::encoded& committed_batch::as(wire_format format) const {
 void committed_batch::encode(wire_format format, encoded& to) const {
   size_t size = 0;
   for (auto& x : records_)
-    size += payload_bytes(x.content) + envelope_overhead;
+    size += content_bytes(x.content) + envelope_overhead;
   to.bytes.reserve(size);
   to.spans.reserve(records_.size());
   auto position = before_;

@@ -15,7 +15,7 @@ constexpr std::string_view done_type = "tidings.erasure-done";
 
 constexpr erasure_kind kinds[] = {erasure_kind::event, erasure_kind::topic, erasure_kind::user};
 
-publication make(std::string_view type, const json& data, std::chrono::milliseconds memory) {
+publication make_notice(std::string_view type, const json& data, std::chrono::milliseconds memory) {
   publication x;
   x.content.topics = {std::string{erasure_topic}};
   x.content.type = type;
@@ -46,7 +46,7 @@ std::string text(const json& x, const char* name) {
   return i != x.end() && i->is_string() ? i->get<std::string>() : std::string{};
 }
 
-int64_t number(const json& x, const char* name) {
+int64_t number_member(const json& x, const char* name) {
   auto i = x.find(name);
   return i != x.end() && i->is_number_integer() ? i->get<int64_t>() : 0;
 }
@@ -73,14 +73,14 @@ publication to_publication(const erasure& x, std::chrono::milliseconds memory) {
             {"due-ms", x.due_ms}};
   if (x.event)
     data["event"] = x.event->to_string(true);
-  return make(order_type, data, memory);
+  return make_notice(order_type, data, memory);
 }
 
 publication to_publication(const std::vector<event_id>& done, std::chrono::milliseconds memory) {
   auto ids = json::array();
   for (auto& x : done)
     ids.push_back(x.to_string(true));
-  return make(done_type, json{{"erasures", std::move(ids)}}, memory);
+  return make_notice(done_type, json{{"erasures", std::move(ids)}}, memory);
 }
 
 std::optional<erasure> parse_erasure(std::string_view type, std::string_view data) {
@@ -95,8 +95,8 @@ std::optional<erasure> parse_erasure(std::string_view type, std::string_view dat
   x.names = texts(order, "names");
   x.event = event_id::parse(text(order, "event"));
   x.before = std::move(*before);
-  x.at_ms = number(order, "at-ms");
-  x.due_ms = number(order, "due-ms");
+  x.at_ms = number_member(order, "at-ms");
+  x.due_ms = number_member(order, "due-ms");
   return x;
 }
 

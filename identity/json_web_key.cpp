@@ -3,6 +3,7 @@
 #include "identity/refusals.hpp"
 #include "identity/strict_json.hpp"
 #include "identity/verification_key.hpp"
+#include "tidings/json_text.hpp"
 #include "tidings/text.hpp"
 
 #include <algorithm>
@@ -16,12 +17,6 @@ using namespace openssl;
 
 constexpr size_t keys_max = 100;
 constexpr size_t coordinate_bytes = 32; // of P-256 and of Ed25519
-
-/// The text of a member; empty if there is none.
-std::string text_of(const json& x, const char* name) {
-  auto i = x.find(name);
-  return i != x.end() && i->is_string() ? i->get<std::string>() : std::string{};
-}
 
 /// The decoded bytes of a member; empty if they are not there or not strict base64url.
 std::string bytes_of_member(const json& x, const char* name) {

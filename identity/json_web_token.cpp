@@ -68,7 +68,7 @@ status read_header(const json& x, json_web_token& to) {
 
 // -- claims --------------------------------------------------------------------------------------
 
-status read_text(const json& x, const char* name, std::string& to) {
+status read_text_claim(const json& x, const char* name, std::string& to) {
   auto value = find(x, name);
   if (value == nullptr)
     return std::nullopt;
@@ -185,14 +185,14 @@ status read_tidings(const json& x, token_claims& to) {
 
 /// What a path leads to: names with dots between them. A name may hold dots itself, as that of a
 /// URL does. nullptr: nothing.
-const json* follow(const json& x, std::string_view path) {
+const json* follow_path(const json& x, std::string_view path) {
   if (!x.is_object())
     return nullptr;
   if (auto whole = x.find(std::string{path}); whole != x.end())
     return &*whole;
   for (auto dot = path.find('.'); dot != path.npos; dot = path.find('.', dot + 1))
     if (auto outer = x.find(std::string{path.substr(0, dot)}); outer != x.end())
-      if (auto* found = follow(*outer, path.substr(dot + 1)))
+      if (auto* found = follow_path(*outer, path.substr(dot + 1)))
         return found;
   return nullptr;
 }
@@ -254,9 +254,9 @@ result<token_claims> token_claims::parse(std::string_view text, std::string_view
   if (!why)
     why = read_time(*json, "iat", x.issued_at_ms);
   if (!why)
-    why = read_text(*json, "iss", x.issuer);
+    why = read_text_claim(*json, "iss", x.issuer);
   if (!why)
-    why = read_text(*json, "jti", x.id);
+    why = read_text_claim(*json, "jti", x.id);
   if (!why)
     why = read_user(*json, x.user);
   if (!why)
@@ -269,8 +269,8 @@ result<token_claims> token_claims::parse(std::string_view text, std::string_view
     return unauthorized("it has no exp");
   x.expires_at_ms = *expires;
   if (!rights_claim.empty() && find(*json, "tidings") == nullptr)
-    x.roles = read_roles(follow(*json, rights_claim));
-  if (auto* shown = shown_claim.empty() ? nullptr : follow(*json, shown_claim))
+    x.roles = read_roles(follow_path(*json, rights_claim));
+  if (auto* shown = shown_claim.empty() ? nullptr : follow_path(*json, shown_claim))
     if (auto text = shown->dump(); text.size() <= shown_bytes_max)
       x.shown = std::move(text);
   return x;

@@ -70,7 +70,7 @@ line build(std::string_view format, fmt::format_args values, std::span<const arg
     auto& x = about[next];
     auto found = field_at_end(text, piece, format);
     auto begin = text.size();
-    fmt::vformat_to(std::back_inserter(text), fmt::format("{{{}{}}}", next++, how), values);
+    text += fmt::vformat(fmt::format("{{{}{}}}", next++, how), values);
     piece = text.size();
     if (x.part) {
       for (auto part : x.part->fields) {

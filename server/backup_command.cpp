@@ -29,7 +29,7 @@ std::string in_mebibytes(uint64_t x) {
   return std::to_string((x + mebibyte / 2) / mebibyte) + " MiB";
 }
 
-uint64_t bytes_of(const std::vector<backup_file>& xs) {
+uint64_t total_bytes(const std::vector<backup_file>& xs) {
   uint64_t sum = 0;
   for (auto& x : xs)
     sum += x.bytes;
@@ -158,8 +158,8 @@ private:
     auto missing = folder.begin(*files);
     if (!missing)
       return missing.error();
-    all_ = bytes_of(*files);
-    fresh_ = bytes_of(*missing);
+    all_ = total_bytes(*files);
+    fresh_ = total_bytes(*missing);
     progress shown{fresh_, rate};
     for (auto& x : *missing) {
       auto next = [&](uint64_t offset) {

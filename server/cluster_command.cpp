@@ -18,7 +18,7 @@ namespace {
 
 using nlohmann::json;
 
-std::string text_of(const json& x, const char* key) {
+std::string cell_of(const json& x, const char* key) {
   auto i = x.find(key);
   if (i == x.end() || i->is_null())
     return "-";
@@ -33,9 +33,9 @@ std::string state_of(const json& member) {
   return member.value("silent", false) ? "silent" : "linked";
 }
 
-bool print(const json& x) {
+bool print_status(const json& x) {
   auto good = x.value("joined", false) && x.value("quorum", false);
-  std::cout << "cluster " << text_of(x, "name") << ": "
+  std::cout << "cluster " << cell_of(x, "name") << ": "
             << (x.value("draining", false) ? "this node takes no new work, " : "")
             << (x.value("joined", false) ? "joined" : "joining") << ", "
             << (x.value("quorum", false) ? "a majority is linked" : "NO MAJORITY is linked")
@@ -46,17 +46,17 @@ bool print(const json& x) {
   for (auto& member : x.at("members")) {
     auto state = state_of(member);
     good = good && (state == "this node" || state == "linked");
-    std::cout << std::setw(16) << text_of(member, "name") << std::setw(24)
-              << text_of(member, "address") << std::setw(12) << state << std::setw(10)
-              << text_of(member, "lag") << text_of(member, "since");
+    std::cout << std::setw(16) << cell_of(member, "name") << std::setw(24)
+              << cell_of(member, "address") << std::setw(12) << state << std::setw(10)
+              << cell_of(member, "lag") << cell_of(member, "since");
     if (member.contains("trouble"))
-      std::cout << "  " << text_of(member, "trouble");
+      std::cout << "  " << cell_of(member, "trouble");
     std::cout << '\n';
   }
   for (auto& alarm : x.at("alarms")) {
     good = false;
-    std::cout << "\nALARM " << text_of(alarm, "kind") << " at " << text_of(alarm, "time") << ": "
-              << text_of(alarm, "detail") << '\n';
+    std::cout << "\nALARM " << cell_of(alarm, "kind") << " at " << cell_of(alarm, "time") << ": "
+              << cell_of(alarm, "detail") << '\n';
   }
   return good;
 }
@@ -75,7 +75,7 @@ std::optional<json> page_for(const http_question& x) {
   auto page = json::parse(answer->body, nullptr, false);
   if (answer->status == 200 && page.is_object())
     return page;
-  auto why = page.is_object() ? text_of(page, "detail") : "not an answer of Tidings";
+  auto why = page.is_object() ? cell_of(page, "detail") : "not an answer of Tidings";
   std::cerr << "tidings: " << x.url << " answers " << answer->status << ": " << why << '\n';
   return std::nullopt;
 }
@@ -90,7 +90,7 @@ std::string join(const json& xs) {
 int show_change(const std::optional<json>& x) {
   if (!x)
     return 1;
-  std::cout << "members (version " << text_of(*x, "version") << "): " << join(x->at("members"))
+  std::cout << "members (version " << cell_of(*x, "version") << "): " << join(x->at("members"))
             << '\n';
   if (!x->at("untold").empty())
     std::cout << "not told yet, hears of it when it is linked: " << join(x->at("untold")) << '\n';
@@ -128,7 +128,7 @@ int cluster_command::run(const std::string& url, std::chrono::milliseconds timeo
 
 int cluster_command::status(const std::string& url, std::chrono::milliseconds timeout) const {
   auto page = page_for({.url = url, .path = "/cluster", .token = token_, .timeout = timeout});
-  return page && print(*page) ? 0 : 1;
+  return page && print_status(*page) ? 0 : 1;
 }
 
 int cluster_command::add(const std::string& url, std::chrono::milliseconds timeout) const {

@@ -9,7 +9,7 @@ namespace tidings {
 
 namespace {
 
-std::string path_in(const std::string& directory) {
+std::string members_path(const std::string& directory) {
   return (std::filesystem::path{directory} / "members.json").string();
 }
 
@@ -17,7 +17,7 @@ std::string path_in(const std::string& directory) {
 
 result<membership> load_membership(const config& x) {
   auto configured = configured_membership(x.cluster);
-  auto path = path_in(x.storage.directory);
+  auto path = members_path(x.storage.directory);
   auto text = storage::read_small_file(path);
   if (!text)
     return text.error();
@@ -40,7 +40,7 @@ result<membership> load_membership(const config& x) {
 }
 
 status keep_membership(const std::string& directory, const membership& x) {
-  return storage::replace_file(path_in(directory), to_text(x));
+  return storage::replace_file(members_path(directory), to_text(x));
 }
 
 } // namespace tidings

@@ -19,13 +19,13 @@ namespace tidings {
 
 namespace {
 
-std::string_view variable(const char* name) {
+std::string_view passed_variable(const char* name) {
   auto* text = std::getenv(name);
   return text ? text : "";
 }
 
 /// 0 if it is not a number.
-int64_t number(std::string_view text) {
+int64_t number_or_zero(std::string_view text) {
   int64_t x = 0;
   std::from_chars(text.data(), text.data() + text.size(), x);
   return x;
@@ -33,20 +33,20 @@ int64_t number(std::string_view text) {
 
 } // namespace
 
-service_manager::service_manager() : address_(variable("NOTIFY_SOCKET")) {
-  auto who = variable("WATCHDOG_PID"); // a parent's, if it is another one
-  if (who.empty() || number(who) == getpid())
-    patience_ = std::chrono::microseconds{number(variable("WATCHDOG_USEC"))};
+service_manager::service_manager() : address_(passed_variable("NOTIFY_SOCKET")) {
+  auto who = passed_variable("WATCHDOG_PID"); // a parent's, if it is another one
+  if (who.empty() || number_or_zero(who) == getpid())
+    patience_ = std::chrono::microseconds{number_or_zero(passed_variable("WATCHDOG_USEC"))};
 }
 
 std::vector<handed_socket> service_manager::sockets() {
   constexpr int first = 3; // behind those that every process has
   constexpr int most = 64;
   std::vector<handed_socket> all;
-  auto count = number(variable("LISTEN_FDS"));
-  if (number(variable("LISTEN_PID")) != getpid() || count <= 0 || count > most)
+  auto count = number_or_zero(passed_variable("LISTEN_FDS"));
+  if (number_or_zero(passed_variable("LISTEN_PID")) != getpid() || count <= 0 || count > most)
     return all;
-  auto names = variable("LISTEN_FDNAMES");
+  auto names = passed_variable("LISTEN_FDNAMES");
   for (int i = 0; i < count; ++i) {
     auto end = std::min(names.find(':'), names.size());
     all.push_back({first + i, std::string{names.substr(0, end)}});

@@ -1,5 +1,6 @@
 #include "server/token_command.hpp"
 
+#include "client/commands/command.hpp"
 #include "identity/api_keys.hpp"
 #include "identity/key_ring.hpp"
 #include "identity/private_key.hpp"
@@ -19,12 +20,12 @@ namespace tidings {
 namespace {
 
 constexpr int exit_refused = 1;
-constexpr int exit_usage = 2;
+using client::exit_usage;
 
 /// A key that can be guessed is found by its hash.
 constexpr size_t api_key_bytes_min = 32;
 
-int complain(const std::string& why, int status = exit_usage) {
+int fail_with(const std::string& why, int status = exit_usage) {
   std::cerr << "tidings: " << why << '\n';
   return status;
 }
@@ -94,26 +95,26 @@ int token_command::run(const std::function<config_sources()>& sources) const {
 int token_command::make() const {
   auto algorithm = parse_token_algorithm(algorithm_);
   if (!algorithm)
-    return complain("--algorithm must be HS256, RS256, ES256 or EdDSA");
+    return fail_with("--algorithm must be HS256, RS256, ES256 or EdDSA");
   auto ttl = parse_duration(ttl_);
   if (!ttl || ttl->count() < 1000)
-    return complain("--ttl must be a duration of at least a second, such as 10m or 1h");
+    return fail_with("--ttl must be a duration of at least a second, such as 10m or 1h");
   auto content = read_text_file(key_file_);
   if (!content)
-    return complain(key_file_ + ' ' + content.error().detail);
+    return fail_with(key_file_ + ' ' + content.error().detail);
   auto key = private_key::parse(*content, *algorithm);
   if (!key)
-    return complain(key_file_ + ' ' + key.error().detail);
+    return fail_with(key_file_ + ' ' + key.error().detail);
   token_claims claims;
   if (!user_.empty())
     if (auto why = validate_user(user_))
-      return complain("--user: " + why->detail);
+      return fail_with("--user: " + why->detail);
   auto publish = topic_rights::parse(publish_);
   if (!publish)
-    return complain("--publish: " + publish.error().detail);
+    return fail_with("--publish: " + publish.error().detail);
   auto subscribe = topic_rights::parse(subscribe_);
   if (!subscribe)
-    return complain("--subscribe: " + subscribe.error().detail);
+    return fail_with("--subscribe: " + subscribe.error().detail);
   auto now_s = system_clock_source().wall_ms() / 1000;
   claims.issuer = issuer_;
   claims.user = user_;
@@ -128,9 +129,9 @@ int token_command::make() const {
   claims.metrics = metrics_;
   auto token = key->make_token(claims, key_id_);
   if (!token)
-    return complain(token.error().detail, exit_refused);
+    return fail_with(token.error().detail, exit_refused);
   if (token->size() > token_bytes_max)
-    return complain("the token has more than 8 KiB and would be refused: grant fewer patterns");
+    return fail_with("the token has more than 8 KiB and would be refused: grant fewer patterns");
   std::cout << *token << '\n';
   return 0;
 }
@@ -138,23 +139,23 @@ int token_command::make() const {
 int token_command::check(const config_sources& from) const {
   auto cfg = load_config(from);
   if (!cfg)
-    return complain(cfg.error().detail);
+    return fail_with(cfg.error().detail);
   auto keys = key_ring::load(cfg->auth.keys);
   if (!keys)
-    return complain(keys.error().detail);
+    return fail_with(keys.error().detail);
   auto rules = token_rules_of(cfg->auth);
   if (!rules)
-    return complain(rules.error().detail);
+    return fail_with(rules.error().detail);
   auto published = download_all_keys(cfg->auth, [](auto&, auto& got) {
     if (!got)
-      complain(got.error().detail);
+      fail_with(got.error().detail);
   });
   token_verifier verifier{keys->with(published), *std::move(rules)};
   auto token = token_ == "-" ? read_line() : std::string{trim(token_)};
   auto now_ms = system_clock_source().wall_ms();
   auto who = verifier.verify(token, caller::way::token, now_ms);
   if (!who)
-    return complain("the token is refused: " + who.error().detail, exit_refused);
+    return fail_with("the token is refused: " + who.error().detail, exit_refused);
   show("user:", who->user.empty() ? "none" : who->user);
   show_list("publish:", who->publish);
   show_list("subscribe:", who->subscribe, who->user.empty() ? "" : "what is sent to the user");
@@ -170,8 +171,8 @@ int token_command::check(const config_sources& from) const {
 int token_command::hash() const {
   auto key = read_line();
   if (key.size() < api_key_bytes_min || key.size() > api_key_bytes_max)
-    return complain("an API key has 32 to 512 bytes that nobody can guess: `openssl rand -hex 32` "
-                    "makes one");
+    return fail_with("an API key has 32 to 512 bytes that nobody can guess: `openssl rand -hex 32` "
+                     "makes one");
   auto hash = api_key_hash(key);
   std::cout << hash << "\n\n"
             << "[[auth.api-key]]\n"

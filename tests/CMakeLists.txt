@@ -86,7 +86,7 @@ endif()
 
 add_test(NAME architecture
   COMMAND ${CMAKE_COMMAND} -DROOT=${CMAKE_SOURCE_DIR} -P ${CMAKE_CURRENT_SOURCE_DIR}/architecture.cmake)
-add_test(NAME architecture.local-names COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/local_names.py)
+add_test(NAME architecture.local-names COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/local_names.py ${TIDINGS_UNIT_FILES})
 set_tests_properties(architecture architecture.local-names PROPERTIES LABELS unit)
 
 # What nodes of a cluster decide, with made-up nodes, disks, networks and time.

@@ -1,20 +1,11 @@
 #include "actors/mailbox/mailbox_event.hpp"
 
+#include "tidings/json_text.hpp"
 #include "tidings/units.hpp"
 
 #include <nlohmann/json.hpp>
 
 namespace tidings {
-
-namespace {
-
-/// Empty: there is no such text.
-std::string text_of(const nlohmann::json& x, const char* name) {
-  auto i = x.find(name);
-  return i != x.end() && i->is_string() ? i->get<std::string>() : std::string{};
-}
-
-} // namespace
 
 std::vector<mailbox_raise> read_mailbox_event(const event& x) {
   std::vector<mailbox_raise> found;

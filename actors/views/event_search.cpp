@@ -8,7 +8,7 @@ namespace tidings {
 
 namespace {
 
-std::optional<lsn> place_of(const event_store& store, std::string_view id) {
+std::optional<lsn> place_of_id(const event_store& store, std::string_view id) {
   if (auto event = event_id::parse(id))
     return store.find(*event);
   auto at = cursor::parse(id);
@@ -44,7 +44,7 @@ public:
 } // namespace
 
 event_trace find_event(const event_store& store, std::string_view id, int64_t now_ms) {
-  auto place = place_of(store, id);
+  auto place = place_of_id(store, id);
   auto name = place ? store.id_at(*place) : std::nullopt;
   if (!name)
     return {};

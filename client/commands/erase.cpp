@@ -1,6 +1,6 @@
 #include "client/commands/command.hpp"
-#include "client/json_text.hpp"
 #include "client/listing.hpp"
+#include "tidings/json_text.hpp"
 
 #include <iostream>
 

@@ -1,9 +1,9 @@
 #include "client/commands/command.hpp"
 #include "client/event_progress.hpp"
-#include "client/json_text.hpp"
 #include "client/line_reader.hpp"
 #include "client/line_upload.hpp"
 #include "client/patient_post.hpp"
+#include "tidings/json_text.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,10 +1,10 @@
 #include "client/commands/command.hpp"
 #include "client/event_progress.hpp"
 #include "client/event_writer.hpp"
-#include "client/json_text.hpp"
 #include "client/line_reader.hpp"
 #include "client/line_upload.hpp"
 #include "client/patient_post.hpp"
+#include "tidings/json_text.hpp"
 #include "tidings/text.hpp"
 
 #include <nlohmann/json.hpp>

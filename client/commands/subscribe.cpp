@@ -1,12 +1,12 @@
 #include "client/commands/command.hpp"
 #include "client/event_command.hpp"
 #include "client/event_source.hpp"
-#include "client/json_text.hpp"
 #include "client/listing.hpp"
 #include "client/received_event.hpp"
 #include "client/state_file.hpp"
 #include "client/stop_request.hpp"
 #include "tidings/cursor.hpp"
+#include "tidings/json_text.hpp"
 #include "tidings/units.hpp"
 
 #include <nlohmann/json.hpp>

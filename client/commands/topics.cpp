@@ -1,8 +1,8 @@
 #include "client/commands/command.hpp"
-#include "client/json_text.hpp"
 #include "client/listing.hpp"
 #include "client/table.hpp"
 #include "tidings/config_loader.hpp"
+#include "tidings/json_text.hpp"
 #include "tidings/topic_rules.hpp"
 
 #include <algorithm>

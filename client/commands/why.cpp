@@ -1,8 +1,8 @@
 #include "client/commands/command.hpp"
-#include "client/json_text.hpp"
 #include "client/listing.hpp"
 #include "client/printable.hpp"
 #include "client/table.hpp"
+#include "tidings/json_text.hpp"
 
 #include <iostream>
 

@@ -100,7 +100,7 @@ reading parse_binary(std::string_view received) {
 }
 
 /// So that a proxy that is set up wrongly is found out, and does not fill a disk.
-void warn(const std::string& peer, const std::string& why) {
+void warn_of_peer(const std::string& peer, const std::string& why) {
   static std::atomic<int64_t> next_s{0};
   auto now_s = std::chrono::duration_cast<std::chrono::seconds>(
                  std::chrono::steady_clock::now().time_since_epoch())
@@ -142,7 +142,7 @@ struct greeting_reader : std::enable_shared_from_this<greeting_reader> {
     received.append(bytes.data(), n);
     auto x = parse_proxy_greeting(received);
     if (!x) {
-      warn(name_of_peer(socket), x.error().detail);
+      warn_of_peer(name_of_peer(socket), x.error().detail);
       ec = boost::asio::error::invalid_argument;
       return false;
     }

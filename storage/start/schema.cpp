@@ -7,7 +7,7 @@ namespace tidings::storage {
 
 namespace {
 
-const migration* find(const schema& known, uint32_t from) {
+const migration* find_migration(const schema& known, uint32_t from) {
   auto i = std::find_if(known.migrations.begin(), known.migrations.end(),
                         [from](const migration& x) { return x.from == from; });
   return i == known.migrations.end() ? nullptr : &*i;
@@ -36,7 +36,7 @@ status check_schema(uint32_t stored, const schema& known) {
                      + ", which a newer version of Tidings made; this one reads up to "
                      + std::to_string(known.version) + ". Nothing has been changed"};
   for (auto from = stored; from < known.version; ++from)
-    if (!find(known, from))
+    if (!find_migration(known, from))
       return failure{
         errc::storage_unavailable,
         "the store has schema " + std::to_string(stored)
@@ -48,7 +48,7 @@ status check_schema(uint32_t stored, const schema& known) {
 status migrate(uint32_t stored, const schema& known, database& db,
                const std::function<status(uint32_t)>& store) {
   for (auto from = stored; from < known.version; ++from) {
-    if (auto failed = find(known, from)->run(db))
+    if (auto failed = find_migration(known, from)->run(db))
       return failed;
     if (auto failed = store(from + 1))
       return failed;

@@ -2,7 +2,7 @@
 
 #include <string>
 
-namespace tidings::client {
+namespace tidings {
 
 /// The text that a member of a JSON object holds; empty if it holds something else, or is missing.
 template <class Json>
@@ -11,4 +11,4 @@ std::string text_of(const Json& x, const char* name) {
   return i != x.end() && i->is_string() ? i->template get<std::string>() : std::string{};
 }
 
-} // namespace tidings::client
+} // namespace tidings
