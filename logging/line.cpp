@@ -3,7 +3,6 @@
 #include "tidings/text.hpp"
 
 #include <algorithm>
-#include <iterator>
 #include <optional>
 
 namespace tidings::logger {
