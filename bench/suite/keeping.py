@@ -1,8 +1,11 @@
 """What it costs to back a broker up while it works, and how fast its events go to another one."""
 
+import hashlib
 import http.client
 import json
 import os
+import pathlib
+import re
 import shutil
 import subprocess
 import threading
@@ -124,29 +127,54 @@ def peak_of(process):
     return process.returncode, usage.ru_maxrss * 1024
 
 
+def memory_of(server, field):
+    return int(re.search(rf"{field}:\s*(\d+)", pathlib.Path(f"/proc/{server.pids()}/status").read_text())[1]) * 1024
+
+
+def move(bench, server, way, path):
+    """Runs tidings export or import. Whether it succeeded, and what it took."""
+    command = ["taskset", "-c", "0,1", str(bench.broker), way, "--url", f"http://127.0.0.1:{server.port}"]
+    pathlib.Path(f"/proc/{server.pids()}/clear_refs").write_text("5")  # forgets its peak
+    idle = memory_of(server, "VmRSS")
+    with open(path, "rb" if way == "import" else "wb") as file:
+        begin = time.monotonic()
+        streams = {"stdin": file} if way == "import" else {"stdout": file}
+        status, memory = peak_of(subprocess.Popen(command, stderr=subprocess.DEVNULL, preexec_fn=die_with_parent, **streams))
+        return {"complete": status == 0, "seconds": time.monotonic() - begin, "memory_bytes": memory,
+                "broker_bytes": memory_of(server, "VmHWM") - idle}
+
+
+def content_of(path):
+    """The number of events in an export, and a hash of all but their ids, which each broker gives anew."""
+    count, digest = 0, hashlib.sha256()
+    with open(path, "rb") as file:
+        for line in file:
+            count += 1
+            digest.update(line.partition(b",")[2])
+    return count, digest.digest()
+
+
 @measurement(seconds=60, rounds_max=1)
 def export(bench, name, contender, round_number):
-    """A million events, with --long ten, in 1,000 topics go to a file, and from there to another broker."""
+    """A million events, with --long ten, in 1,000 topics go to a file, and from there to another broker, whose export has to
+    be the same."""
     events = 10_000_000 if bench.options.long else bench.pick(1_000_000, 50_000)
     if not has_room(bench, 3 * events):
         return
-    servers = [Server(bench, contender, "0,1", SETTINGS) for _ in range(2)]
-    path = servers[0].folder / "events"
+    old, new = servers = [Server(bench, contender, "0,1", SETTINGS) for _ in range(2)]
+    path = old.folder / "events"
     try:
-        bench.load(servers[0], "ndjson", ack="written", events=events, warmup=0, topics=1000, connections=4, timeout=900)
-        for server, way in zip(servers, ("export", "import"), strict=True):
-            command = ["taskset", "-c", "0,1", str(bench.broker), way, "--url", f"http://127.0.0.1:{server.port}"]
-            with open(path, "rb" if way == "import" else "wb") as file:
-                begin = time.monotonic()
-                streams = {"stdin": file} if way == "import" else {"stdout": file}
-                status, memory = peak_of(subprocess.Popen(command, stderr=subprocess.DEVNULL, preexec_fn=die_with_parent, **streams))
-                seconds = time.monotonic() - begin
-            if way == "export":
-                with open(path, "rb") as file:
-                    count = sum(1 for _ in file)
+        bench.load(old, "ndjson", ack="written", events=events, warmup=0, topics=1000, connections=4, timeout=900)
+        exported = move(bench, old, "export", path)
+        old.stop()
+        content = content_of(path)
+        exported["complete"] &= content[0] == events
+        imported = move(bench, new, "import", path)
+        imported["complete"] &= move(bench, new, "export", path)["complete"] and content_of(path) == content
+        for way, results in (("export", exported), ("import", imported)):
             bench.record(f"{name}-{way}", contender, round_number, "0,1", "0,1", {
                 "mode": way, "target": contender, "parameters": {"events": events},
-                "results": {"complete": status == 0 and count == events, "events_per_second": events / seconds, "memory_bytes": memory}})
+                "results": results | {"events_per_second": events / results["seconds"]}})
     finally:
         for server in servers:
             server.remove()
@@ -164,7 +192,9 @@ ROWS = [
     Row("tidings export", "move-export", "events_per_second", "/s", digits=0,
         limits=(("≥ 200,000", AT_LEAST, lambda v: 200_000),)),
     Row("  its memory", "move-export", "memory_bytes", "MiB", scale=1 / MIB, limits=(("≤ 64", AT_MOST, lambda v: 64),)),
+    Row("  growth of the broker", "move-export", "broker_bytes", "MiB", scale=1 / MIB, limits=(("≤ 64", AT_MOST, lambda v: 64),)),
     Row("tidings import", "move-import", "events_per_second", "/s", digits=0,
         limits=(("≥ 200,000", AT_LEAST, lambda v: 200_000),)),
     Row("  its memory", "move-import", "memory_bytes", "MiB", scale=1 / MIB, limits=(("≤ 64", AT_MOST, lambda v: 64),)),
+    Row("  growth of the broker", "move-import", "broker_bytes", "MiB", scale=1 / MIB, limits=(("≤ 64", AT_MOST, lambda v: 64),)),
 ]
