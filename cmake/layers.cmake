@@ -49,10 +49,9 @@ if(TIDINGS_THREE_UNITS)
   set_target_properties(tidings-units PROPERTIES UNITY_BUILD OFF)
   target_include_directories(tidings-units PUBLIC ${CMAKE_SOURCE_DIR} include)
   set(lightly -Os)
-  if(CMAKE_CXX_COMPILER_ID STREQUAL GNU) # collects its garbage less often, and leaves out its slowest passes
-    target_compile_options(tidings-units PRIVATE --param=ggc-min-heapsize=1000000)
-    list(APPEND lightly -fno-expensive-optimizations -fno-gcse -fno-ipa-icf -fno-schedule-insns2 -fno-thread-jumps
-      -fno-tree-pre -fno-tree-pta -fno-tree-vrp)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL GNU) # collects its garbage less often, and leaves out passes that gain little
+    target_compile_options(tidings-units PRIVATE --param=ggc-min-heapsize=1000000 -fno-devirtualize -fno-ipa-icf -fno-schedule-insns2)
+    list(APPEND lightly -fno-expensive-optimizations -fno-gcse -fno-thread-jumps -fno-tree-pre -fno-tree-pta -fno-tree-vrp)
   endif()
   set_source_files_properties(${CMAKE_BINARY_DIR}/units/aside.cpp PROPERTIES COMPILE_OPTIONS "${lightly}")
 endif()
