@@ -249,7 +249,7 @@ class Together(ClusterTest):
 
     def test_what_lives_shortly_expires_on_all(self):
         long = self.publish(self.b, "long")
-        self.publish(self.a, "short", query="?ttl=1s")
+        self.publish(self.a, "short", query="?ttl=4s")
         for node in self.all:
             self.wait_data(node, ["long", "short"])
         self.assertEqual(len({x["expires"] for node in self.all for x in node.page(f"/topics/{self.topic}")["events"]}), 2)

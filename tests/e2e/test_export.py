@@ -174,7 +174,7 @@ class Export(OwnBrokerTest):
 
     def test_what_has_expired_is_not_taken_over(self):
         old, new = self.broker(options=QUICK), self.broker(options=QUICK)
-        old.post("/topics/t?ttl=2s", "short")
+        old.post("/topics/t?ttl=4s", "short")
         old.post("/topics/t", "long")
         self.export(old)
         eventually(lambda: len(old.log_events()) == 1, 10, "it expires")

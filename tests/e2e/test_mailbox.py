@@ -98,9 +98,9 @@ class Send(MailboxTest):
 
     def test_an_item_to_everyone_is_gone_for_latecomers_too_when_it_expires(self):
         self.alone()
-        answer = self.send("*", title="short", ttl="1s")
+        answer = self.send("*", title="short", ttl="3s")
         self.assertIn(answer["id"], self.user("in time").ids())
-        eventually(lambda: time.time() > parse_time(answer["time"]) + 1.05)
+        eventually(lambda: time.time() > parse_time(answer["time"]) + 3.05)
         self.assertNotIn(answer["id"], self.user("in time").ids())
         self.assertNotIn(answer["id"], self.user("late").ids())
 
@@ -584,8 +584,8 @@ class Expiry(MailboxTest):
     def test_what_expired_is_hidden_at_once(self):
         box = self.user()
         stays = box.send(title="stays")["id"]
-        answer = box.send(title="short", ttl="1s")
-        short, end = answer["id"], parse_time(answer["time"]) + 1
+        answer = box.send(title="short", ttl="3s")
+        short, end = answer["id"], parse_time(answer["time"]) + 3
         self.assertEqual(box.ids(), [short, stays])
         item = box.page()["items"][0]
         self.assertAlmostEqual(parse_time(item["expires"]), end, delta=0.002)

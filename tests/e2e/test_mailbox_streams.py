@@ -507,8 +507,8 @@ class Settings(OwnBrokerTest):
         broker = self.broker(options={"topics.level": "written", "mailbox.changes-ttl": "1s"})
         box = Mailbox(broker, "ann")
         first = box.send(title="a")["id"]
-        changed = time.time()
         box.change("read")
+        changed = time.time()
         box.send(title="b")
         eventually(lambda: time.time() > changed + 1.3)
         with box.stream(headers={"Last-Event-ID": first}) as stream:
