@@ -122,6 +122,8 @@ class Bounds(OwnBrokerTest):
 
 
 class SharedConnection(OwnBrokerTest):
+    needs_registry = True
+
     def follow(self, broker, count, slow=0):
         command = [str(x) for x in outside_clients.node_command("http2.mjs", broker.url, count, slow)]
         process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=environment())
@@ -164,6 +166,7 @@ class SharedConnection(OwnBrokerTest):
 class OutsideClients(OwnBrokerTest):
     """Every kind of route answers each client over TLS as it answers HTTP/1.1."""
 
+    needs_registry = True
     ITEM = json.dumps({"title": "t"})
     REQUESTS = (
         ("GET", "/", None), ("GET", "/healthz", None), ("GET", "/readyz", None), ("GET", "/metrics", None), ("GET", "/stats", None),
