@@ -3,6 +3,7 @@
 #include "actors/cluster/replication.hpp"
 #include "actors/messages.hpp"
 #include "actors/presence/presence_messages.hpp"
+#include "actors/runtime/local_message.hpp"
 #include "actors/views/view.hpp"
 
 #include <caf/replies_to.hpp>
@@ -171,4 +172,4 @@ using connection_actor = caf::typed_actor<caf::reacts_to<caf::close_atom, end_re
 
 } // namespace tidings
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::shard_peers_ptr)
+TIDINGS_LOCAL_TYPE(tidings::shard_peers_ptr)

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actors/runtime/local_message.hpp"
 #include "tidings/backup_source.hpp"
 #include "tidings/batch.hpp"
 #include "tidings/caller.hpp"
@@ -12,7 +13,6 @@
 #include "tidings/statistics.hpp"
 #include "tidings/subscription.hpp"
 
-#include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/atom.hpp>
 #include <caf/type_id.hpp>
 
@@ -383,31 +383,31 @@ using caller_judge = std::shared_ptr<const std::function<bool(const caller&)>>;
 
 } // namespace tidings
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::config_ptr)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::subscription_ptr)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::publish_ptr)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::commit_notice)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::replay_request)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::replay_chunk_ptr)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::page_request)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::page)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::topics_request)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::topic_summaries)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::mailbox_query)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::marks_query)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::mailbox_page)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::mailbox_lookup)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::mailbox_listing_ptr)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::mailbox_order_ptr)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::mailbox_outcome)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::erasure_order)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::erasure_plan)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::end_reason)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::connection_query)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::connection_page)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::caller_judge)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::backup_listing)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::backup_piece)
+TIDINGS_LOCAL_TYPE(tidings::config_ptr)
+TIDINGS_LOCAL_TYPE(tidings::subscription_ptr)
+TIDINGS_LOCAL_TYPE(tidings::publish_ptr)
+TIDINGS_LOCAL_TYPE(tidings::commit_notice)
+TIDINGS_LOCAL_TYPE(tidings::replay_request)
+TIDINGS_LOCAL_TYPE(tidings::replay_chunk_ptr)
+TIDINGS_LOCAL_TYPE(tidings::page_request)
+TIDINGS_LOCAL_TYPE(tidings::page)
+TIDINGS_LOCAL_TYPE(tidings::topics_request)
+TIDINGS_LOCAL_TYPE(tidings::topic_summaries)
+TIDINGS_LOCAL_TYPE(tidings::mailbox_query)
+TIDINGS_LOCAL_TYPE(tidings::marks_query)
+TIDINGS_LOCAL_TYPE(tidings::mailbox_page)
+TIDINGS_LOCAL_TYPE(tidings::mailbox_lookup)
+TIDINGS_LOCAL_TYPE(tidings::mailbox_listing_ptr)
+TIDINGS_LOCAL_TYPE(tidings::mailbox_order_ptr)
+TIDINGS_LOCAL_TYPE(tidings::mailbox_outcome)
+TIDINGS_LOCAL_TYPE(tidings::erasure_order)
+TIDINGS_LOCAL_TYPE(tidings::erasure_plan)
+TIDINGS_LOCAL_TYPE(tidings::end_reason)
+TIDINGS_LOCAL_TYPE(tidings::connection_query)
+TIDINGS_LOCAL_TYPE(tidings::connection_page)
+TIDINGS_LOCAL_TYPE(tidings::caller_judge)
+TIDINGS_LOCAL_TYPE(tidings::backup_listing)
+TIDINGS_LOCAL_TYPE(tidings::backup_piece)
 
 CAF_BEGIN_TYPE_ID_BLOCK(tidings, first_custom_type_id)
   CAF_ADD_ATOM(tidings, tidings, commit_atom, "commit")

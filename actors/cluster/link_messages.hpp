@@ -1,12 +1,12 @@
 #pragma once
 
 #include "actors/cluster/live_links.hpp"
+#include "actors/runtime/local_message.hpp"
 #include "cluster/link_session.hpp"
 #include "cluster/tls_channel.hpp"
 #include "tidings/listen_address.hpp"
 
 #include <caf/actor.hpp>
-#include <caf/allowed_unsafe_message_type.hpp>
 
 #include <chrono>
 #include <functional>
@@ -100,12 +100,12 @@ status check_cluster_address(std::string_view listen, bool has_tls);
 
 } // namespace tidings::cluster
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::cluster::link_up)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::cluster::link_received)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::cluster::link_suspect)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::cluster::link_down)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::cluster::dial_failed)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::cluster::link_close)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::cluster::dial_wanted)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::cluster::message_ptr)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(std::vector<tidings::cluster::message_ptr>)
+TIDINGS_LOCAL_TYPE(tidings::cluster::link_up)
+TIDINGS_LOCAL_TYPE(tidings::cluster::link_received)
+TIDINGS_LOCAL_TYPE(tidings::cluster::link_suspect)
+TIDINGS_LOCAL_TYPE(tidings::cluster::link_down)
+TIDINGS_LOCAL_TYPE(tidings::cluster::dial_failed)
+TIDINGS_LOCAL_TYPE(tidings::cluster::link_close)
+TIDINGS_LOCAL_TYPE(tidings::cluster::dial_wanted)
+TIDINGS_LOCAL_TYPE(tidings::cluster::message_ptr)
+TIDINGS_LOCAL_TYPE(std::vector<tidings::cluster::message_ptr>)

@@ -1,11 +1,10 @@
 #pragma once
 
 #include "actors/messages.hpp"
+#include "actors/runtime/local_message.hpp"
 #include "cluster/membership_change.hpp"
 #include "tidings/batch.hpp"
 #include "tidings/event_store.hpp"
-
-#include <caf/allowed_unsafe_message_type.hpp>
 
 #include <atomic>
 #include <cstdint>
@@ -87,10 +86,10 @@ struct forwarded_outcome {
 
 } // namespace tidings
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::forwarded_outcome)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::change_order_ptr)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::cluster::change_outcome)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::replica_work_ptr)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::commit_report_ptr)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::delivery_ptr)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::batch_ptr)
+TIDINGS_LOCAL_TYPE(tidings::forwarded_outcome)
+TIDINGS_LOCAL_TYPE(tidings::change_order_ptr)
+TIDINGS_LOCAL_TYPE(tidings::cluster::change_outcome)
+TIDINGS_LOCAL_TYPE(tidings::replica_work_ptr)
+TIDINGS_LOCAL_TYPE(tidings::commit_report_ptr)
+TIDINGS_LOCAL_TYPE(tidings::delivery_ptr)
+TIDINGS_LOCAL_TYPE(tidings::batch_ptr)

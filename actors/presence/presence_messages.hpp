@@ -1,8 +1,7 @@
 #pragma once
 
+#include "actors/runtime/local_message.hpp"
 #include "tidings/presence.hpp"
-
-#include <caf/allowed_unsafe_message_type.hpp>
 
 #include <cstdint>
 #include <string>
@@ -61,11 +60,11 @@ struct presence_word {
 
 } // namespace tidings
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::presence_watch)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::presence_roll)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::presence_step)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::presence_interest)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::presence_query)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::presence_page)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::member_link)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::presence_word)
+TIDINGS_LOCAL_TYPE(tidings::presence_watch)
+TIDINGS_LOCAL_TYPE(tidings::presence_roll)
+TIDINGS_LOCAL_TYPE(tidings::presence_step)
+TIDINGS_LOCAL_TYPE(tidings::presence_interest)
+TIDINGS_LOCAL_TYPE(tidings::presence_query)
+TIDINGS_LOCAL_TYPE(tidings::presence_page)
+TIDINGS_LOCAL_TYPE(tidings::member_link)
+TIDINGS_LOCAL_TYPE(tidings::presence_word)

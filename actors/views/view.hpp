@@ -1,10 +1,9 @@
 #pragma once
 
 #include "actors/messages.hpp"
+#include "actors/runtime/local_message.hpp"
 #include "actors/views/delivery.hpp"
 #include "tidings/connection_name.hpp"
-
-#include <caf/allowed_unsafe_message_type.hpp>
 
 #include <cstdint>
 #include <optional>
@@ -94,7 +93,7 @@ struct member_answer {
 
 } // namespace tidings
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::view_request)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::view_parts)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::member_question)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(tidings::member_answer)
+TIDINGS_LOCAL_TYPE(tidings::view_request)
+TIDINGS_LOCAL_TYPE(tidings::view_parts)
+TIDINGS_LOCAL_TYPE(tidings::member_question)
+TIDINGS_LOCAL_TYPE(tidings::member_answer)
