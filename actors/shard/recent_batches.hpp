@@ -18,11 +18,12 @@ public:
   void push(batch_ptr x) {
     bytes_ += x->weight();
     batches_.push_back(std::move(x));
-    while (bytes_ > bytes_max_ && batches_.size() > 1) {
-      bytes_ -= batches_.front()->weight();
-      floor_ = batches_.front()->last();
-      batches_.pop_front();
-    }
+    shrink_to(bytes_max_);
+  }
+
+  /// Lets go of all others.
+  void keep_newest() {
+    shrink_to(0);
   }
 
   /// Says that what is before this has to be read from the log.
@@ -47,6 +48,14 @@ public:
   }
 
 private:
+  void shrink_to(uint64_t bytes) {
+    while (bytes_ > bytes && batches_.size() > 1) {
+      bytes_ -= batches_.front()->weight();
+      floor_ = std::max(floor_, batches_.front()->last());
+      batches_.pop_front();
+    }
+  }
+
   uint64_t bytes_max_;
   uint64_t bytes_ = 0;
   lsn floor_{};

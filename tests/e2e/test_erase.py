@@ -101,6 +101,25 @@ class Alone(Erasing):
         self.assertEqual([x["id"] for x in bob.items()], [everyone, both])
         self.assertNotIn(user, json.dumps(broker.log_events()))
 
+    def test_a_slow_reader_gets_none_of_it_from_memory(self):
+        """Also when the broker lets go of older events meanwhile, to make room for newer ones."""
+        broker = self.broker(options={"topics.level": "written"})
+
+        def fill(megabytes):
+            for _ in range(20 * megabytes):
+                self.assertEqual(broker.post("/topics/filler", 50_000 * "x").status, 201)
+
+        fill(10)
+        for what in ("/events/{id}", "/topics/user:42", "/users/42"):
+            with self.subTest(what), broker.stream("/events?topic=filler&topic=user:42") as stream:
+                stream.ready()
+                fill(6)  # more than sockets hold
+                self.erase(broker, what.format(id=broker.post("/topics/user:42", SECRET).json["id"]))
+                fill(1)
+                broker.post("/topics/user:42", "the end")
+                while "the end" not in (data := stream.event().data):
+                    self.assertNotIn(SECRET, data)
+
     def test_a_kill_in_between_changes_nothing(self):
         broker = self.broker(options=SOON)
         for _ in range(50):
