@@ -7,6 +7,7 @@
 #include "storage/upkeep/due_collector.hpp"
 #include "storage/upkeep/quota.hpp"
 #include "storage/upkeep/space_guard.hpp"
+#include "storage/write_buffer.hpp"
 #include "tidings/descriptors.hpp"
 #include "tidings/units.hpp"
 
@@ -190,6 +191,7 @@ rocksdb::ColumnFamilyOptions family_options(const storage_config& settings,
   table.pin_l0_filter_and_index_blocks_in_cache = true;
   rocksdb::ColumnFamilyOptions x;
   x.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
+  x.memtable_factory = make_write_buffers();
   x.write_buffer_size = settings.write_buffer_bytes;
   // A compaction needs room for a file before the old one goes.
   x.target_file_size_base = std::min<uint64_t>(x.target_file_size_base, x.write_buffer_size);

@@ -1,7 +1,10 @@
 #pragma once
 
+#include <boost/endian/conversion.hpp>
+
 #include <cstddef>
 #include <cstdint>
+#include <cstring>
 #include <string>
 #include <string_view>
 
@@ -12,16 +15,15 @@ namespace tidings {
 
 template <class T>
 void store_big_endian(char* to, T x) noexcept {
-  for (size_t i = sizeof(T); i-- > 0; x = static_cast<T>(x >> 8))
-    to[i] = static_cast<char>(x);
+  boost::endian::native_to_big_inplace(x);
+  std::memcpy(to, &x, sizeof x);
 }
 
 template <class T>
 T load_big_endian(const char* from) noexcept {
   T x = 0;
-  for (size_t i = 0; i < sizeof(T); ++i)
-    x = static_cast<T>((x << 8) | static_cast<unsigned char>(from[i]));
-  return x;
+  std::memcpy(&x, from, sizeof x);
+  return boost::endian::big_to_native(x);
 }
 
 inline void append_u64(std::string& out, uint64_t x) {
