@@ -54,13 +54,17 @@ upload_answer parse(std::string_view text) {
 
 } // namespace
 
-void line_upload::add(uint64_t number, std::string event) {
-  bytes_ += event.size() + 1;
-  lines_.push_back({number, std::move(event)});
+void line_upload::part::add(uint64_t number, std::string_view event) {
+  lines.push_back({number, body.size(), event.size()});
+  (body += event) += '\n';
+}
+
+void line_upload::add(uint64_t number, std::string_view event) {
+  next_.add(number, event);
 }
 
 bool line_upload::is_full() const noexcept {
-  return bytes_ >= upload_bytes_max;
+  return next_.body.size() >= upload_bytes_max;
 }
 
 status line_upload::send() {
@@ -71,11 +75,12 @@ status line_upload::send() {
 status line_upload::begin_send() {
   if (auto why = finish())
     return why;
-  bytes_ = 0;
-  if (!lines_.empty())
-    under_way_ = std::async(std::launch::async, [this, x = std::exchange(lines_, {})]() mutable {
+  auto bytes = next_.body.capacity();
+  if (!next_.lines.empty())
+    under_way_ = std::async(std::launch::async, [this, x = std::exchange(next_, {})]() mutable {
       return deliver(std::move(x));
     });
+  next_.body.reserve(std::min(bytes, 2 * upload_bytes_max));
   return std::nullopt;
 }
 
@@ -90,26 +95,22 @@ status line_upload::finish() {
   return x.failed;
 }
 
-line_upload::outcome line_upload::deliver(std::vector<line> lines) const {
+line_upload::outcome line_upload::deliver(part rest) const {
+  auto& lines = rest.lines;
   outcome x;
   patience left;
   while (!lines.empty()) {
-    size_t bytes = 0;
-    for (auto& line : lines)
-      bytes += line.event.size() + 1;
-    std::string body;
-    body.reserve(bytes);
-    for (auto& line : lines)
-      (body += line.event) += '\n';
-    auto answer = ask_patiently(http_, {.target = target_,
-                                        .fields = {"Content-Type: application/x-ndjson"},
-                                        .body = std::move(body)});
+    http_request request{.target = target_,
+                         .fields = {"Content-Type: application/x-ndjson"},
+                         .body = std::move(rest.body)};
+    auto answer = ask_patiently(http_, request);
+    rest.body = *std::move(request.body);
     if (!answer) {
       x.failed = answer.error();
       return x;
     }
     auto before = lines.size();
-    settle(lines, answer->body, x);
+    settle(rest, answer->body, x);
     if (lines.size() < before)
       left.renew();
     if (!lines.empty() && !left.wait({})) {
@@ -121,17 +122,17 @@ line_upload::outcome line_upload::deliver(std::vector<line> lines) const {
   return x;
 }
 
-void line_upload::settle(std::vector<line>& lines, const std::string& answer, outcome& to) {
+void line_upload::settle(part& rest, const std::string& answer, outcome& to) {
   auto x = parse(answer);
-  if (x.lacks_refusals || (!x.is_summed_up && x.results != lines.size()))
+  if (x.lacks_refusals || (!x.is_summed_up && x.results != rest.lines.size()))
     return; // all again: what is stored will not be stored twice
-  auto sent = std::exchange(lines, {});
+  auto [body, sent] = std::exchange(rest, {});
   for (auto& said : x.refusals) {
     if (said.index >= sent.size())
       continue;
     auto& line = sent[said.index];
     if (said.status == 429 || said.status >= 500) // the same line can be sent again
-      lines.push_back(std::move(line));
+      rest.add(line.number, std::string_view{body}.substr(line.begin, line.size));
     else if (said.status == 404)
       ++to.expired;
     else

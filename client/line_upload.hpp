@@ -6,6 +6,7 @@
 #include <functional>
 #include <future>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -24,7 +25,7 @@ public:
   }
 
   /// Takes the event of a line, which `send` publishes.
-  void add(uint64_t number, std::string event);
+  void add(uint64_t number, std::string_view event);
 
   /// Takes note of a line that cannot be sent.
   void refuse(uint64_t number, const std::string& why);
@@ -53,9 +54,18 @@ public:
   }
 
 private:
-  struct line {
-    uint64_t number;
-    std::string event;
+  /// The body of a request, and where its lines come from.
+  struct part {
+    struct line {
+      uint64_t number;
+      size_t begin;
+      size_t size;
+    };
+
+    std::string body;
+    std::vector<line> lines;
+
+    void add(uint64_t number, std::string_view event);
   };
 
   /// What has become of lines that were sent.
@@ -67,10 +77,10 @@ private:
   };
 
   /// Sends lines until the broker has decided about each.
-  outcome deliver(std::vector<line> lines) const;
+  outcome deliver(part rest) const;
 
   /// Takes note of what an answer says, and leaves those lines that have to be sent again.
-  static void settle(std::vector<line>& lines, const std::string& answer, outcome& to);
+  static void settle(part& rest, const std::string& answer, outcome& to);
 
   /// Waits for the answer to what is under way.
   status finish();
@@ -78,8 +88,7 @@ private:
   http_client& http_;
   std::string target_;
   refusal_handler tell_;
-  std::vector<line> lines_; // to be sent
-  size_t bytes_ = 0;
+  part next_;
   uint64_t published_ = 0;
   uint64_t refused_ = 0;
   uint64_t expired_ = 0;

@@ -2,7 +2,8 @@
 
 #include "tidings/text.hpp"
 
-#include <algorithm>
+#include <array>
+#include <charconv>
 
 namespace tidings {
 
@@ -10,16 +11,18 @@ namespace {
 
 /// Behind the number of its digits, so that texts sort like the numbers.
 void append_sortable(std::string& out, uint64_t x) {
-  auto digits = to_hex(x);
-  auto zeros = std::min(digits.find_first_not_of('0'), digits.size() - 1);
-  out += static_cast<char>('a' + (digits.size() - zeros));
-  out.append(digits, zeros);
+  std::array<char, 2 * sizeof x> digits{};
+  auto count = std::to_chars(digits.begin(), digits.end(), x, 16).ptr - digits.data();
+  out += static_cast<char>('a' + count);
+  out.append(digits.data(), static_cast<size_t>(count));
 }
 
 } // namespace
 
 std::string key_of_imported(const event_id& id) {
-  std::string key{imported_keys};
+  std::string key;
+  key.reserve(47); // enough as a rule
+  key += imported_keys;
   key += to_hex(id.node);
   append_sortable(key, id.at.incarnation);
   append_sortable(key, id.at.sequence);

@@ -42,7 +42,7 @@ size_t sequence_length(std::string_view x) noexcept {
   return 0;
 }
 
-/// Length of the ASCII text at the begin of `x`, or a bit less.
+/// Length of the ASCII text at the begin of `x`.
 size_t ascii_length(std::string_view x) noexcept {
   size_t i = 0;
   for (uint64_t word; i + sizeof word <= x.size(); i += sizeof word) {
@@ -50,6 +50,8 @@ size_t ascii_length(std::string_view x) noexcept {
     if (word & 0x8080808080808080)
       break;
   }
+  while (i < x.size() && static_cast<uint8_t>(x[i]) < 0x80)
+    ++i;
   return i;
 }
 
@@ -104,8 +106,8 @@ void encode(std::string& out, std::string_view bytes, std::string_view alphabet)
 std::optional<std::string> decode(std::string_view text, const decoding_table& digits) {
   if (text.size() % 4 == 1)
     return std::nullopt;
-  std::string bytes;
-  bytes.reserve(text.size() * 3 / 4);
+  std::string bytes(text.size() * 3 / 4, '\0');
+  auto to = bytes.begin();
   uint32_t bits = 0;
   uint32_t count = 0; // of the bits that wait
   for (auto c : text) {
@@ -116,7 +118,7 @@ std::optional<std::string> decode(std::string_view text, const decoding_table& d
     count += 6;
     if (count >= 8) {
       count -= 8;
-      bytes += static_cast<char>(bits >> count);
+      *to++ = static_cast<char>(bits >> count);
       bits &= (1u << count) - 1;
     }
   }

@@ -54,7 +54,7 @@ status check_topic_text(std::string_view x) {
     return invalid("A topic must not hold control characters or line breaks.");
   if (x.front() == ' ' || x.back() == ' ')
     return invalid("A topic must not begin or end with a space.");
-  if (x.find_first_of("?#,") != std::string_view::npos)
+  if (std::any_of(x.begin(), x.end(), [](char c) { return c == '?' || c == '#' || c == ','; }))
     return invalid("A topic must not hold `?`, `#` or `,`.");
   if (has_dot_piece(x))
     return invalid("A topic must not hold `.` or `..` as a whole piece between slashes.");

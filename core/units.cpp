@@ -158,7 +158,7 @@ public:
 
   /// Takes one of the given characters.
   char one_of(std::string_view choices) noexcept {
-    if (rest_.empty() || choices.find(rest_.front()) == std::string_view::npos) {
+    if (rest_.empty() || std::count(choices.begin(), choices.end(), rest_.front()) == 0) {
       failed_ = true;
       return 0;
     }
@@ -190,8 +190,12 @@ public:
 
 private:
   int digit() noexcept {
-    auto c = one_of(digits);
-    return failed_ ? 0 : c - '0';
+    failed_ = failed_ || rest_.empty() || rest_.front() < '0' || rest_.front() > '9';
+    if (failed_)
+      return 0;
+    auto x = rest_.front() - '0';
+    rest_.remove_prefix(1);
+    return x;
   }
 
   std::string_view rest_;

@@ -2,10 +2,13 @@
 
 #include "tidings/text.hpp"
 
+#include <boost/container/small_vector.hpp>
+#include <boost/endian/conversion.hpp>
 #include <xxhash.h>
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <charconv>
 #include <cmath>
 #include <cstdlib>
@@ -31,9 +34,10 @@ const char* end_of_plain(const char* at, const char* end) noexcept {
   while (end - at >= 8) {
     uint64_t x;
     std::memcpy(&x, at, sizeof x);
+    boost::endian::little_to_native_inplace(x);
     auto control = (x - ones * 0x20) & ~x & highs;
-    if ((has_zero(x ^ (ones * '"')) | has_zero(x ^ (ones * '\\')) | control) != 0)
-      break;
+    if (auto hits = has_zero(x ^ (ones * '"')) | has_zero(x ^ (ones * '\\')) | control)
+      return at + std::countr_zero(hits) / 8; // those behind the first may be false
     at += 8;
   }
   while (at != end && *at != '"' && *at != '\\' && static_cast<uint8_t>(*at) >= 0x20)
@@ -132,7 +136,7 @@ public:
   }
 
   /// The value as a whole, without its name.
-  json_item value() const {
+  const json_item& value() const {
     return outermost_;
   }
 
@@ -246,11 +250,9 @@ private:
       decoded = unescape_json(name);
       name = decoded;
     }
-    if (names_.capacity() == 0)
-      names_.reserve(16);
     names_.push_back(XXH3_64bits(name.data(), name.size()));
     if (depth_ == 1 && items_)
-      name_ = name;
+      items_->emplace_back().name.append(name);
     skip_blanks();
     if (peek() != ':')
       return false;
@@ -367,11 +369,14 @@ private:
 
   /// A value has ended here.
   void found(json_kind kind, const char* from, bool plain) {
-    auto source = std::string_view{from, static_cast<size_t>(at_ - from)};
-    if (depth_ == 0)
-      outermost_ = {{}, kind, plain, source};
-    else if (depth_ == 1 && items_)
-      items_->push_back({std::move(name_), kind, plain, source});
+    if (depth_ > (items_ ? 1 : 0))
+      return;
+    if (depth_ == 1 && !open_[0].object) // a member is there since its name
+      items_->emplace_back();
+    auto& x = depth_ == 0 ? outermost_ : items_->back();
+    x.kind = kind;
+    x.plain = plain;
+    x.source = {from, static_cast<size_t>(at_ - from)};
   }
 
   const char* begin_;
@@ -381,8 +386,7 @@ private:
   size_t depth_ = 0;
   size_t blanks_ = 0; // seen between tokens
   std::array<open_value, json_depth_max + 1> open_;
-  std::vector<uint64_t> names_; // hashes of the names in all open objects
-  std::string name_;
+  boost::container::small_vector<uint64_t, 16> names_; // hashes of the names in all open objects
   json_item outermost_;
   std::vector<json_item>* items_;
   const char* why_ = nullptr;
@@ -405,6 +409,13 @@ result<std::vector<json_item>> scan_items(std::string_view json, json_kind kind,
 std::string json_item::text() const {
   auto inside = source.substr(1, source.size() - 2);
   return plain ? std::string{inside} : unescape_json(inside);
+}
+
+std::string_view json_item::text(std::string& room) const {
+  if (plain)
+    return source.substr(1, source.size() - 2);
+  room = text();
+  return room;
 }
 
 void json_item::append_compact(std::string& out) const {

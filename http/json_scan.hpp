@@ -28,6 +28,9 @@ struct json_item {
   /// A string, decoded.
   std::string text() const;
 
+  /// The same without a copy, unless it has escapes: that is made in `room`.
+  std::string_view text(std::string& room) const;
+
   /// Appends the value without the blanks between its tokens.
   void append_compact(std::string& out) const;
 };

@@ -68,7 +68,7 @@ private:
         return line.error();
       auto is_mark = *line && (*line)->starts_with("{\"user\":");
       if (*line && !is_mark && !(*line)->empty())
-        upload.add(number, std::move(**line));
+        upload.add(number, **line);
       if (!*line || is_mark || upload.is_full()) {
         if (auto why = *line && !is_mark ? upload.begin_send() : upload.send())
           return why;

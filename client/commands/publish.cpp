@@ -99,7 +99,7 @@ private:
       if (*line) {
         auto event = writer.write(**line, key + '-' + std::to_string(number));
         if (event)
-          upload.add(number, *std::move(event));
+          upload.add(number, *event);
         else
           upload.refuse(number, event.error().detail);
       }

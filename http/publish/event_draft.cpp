@@ -167,7 +167,8 @@ result<publication> event_draft::finish(const limits_config& limits) {
     made.key += '\0';
     made.key += x.id;
   }
-  made.fingerprint = fingerprint_of(x);
+  if (!made.imported) // its id stands for one event
+    made.fingerprint = fingerprint_of(x);
   return std::move(made);
 }
 

@@ -81,15 +81,21 @@ public:
     return draft_.add_user(user, limits_);
   }
 
-  /// Users are named by their topics alone.
-  void take_users_from_topics() {
+  /// It comes from another broker, where users are named by their topics alone.
+  void set_history(publication::history x) {
     draft_.has_users = true;
+    draft_.made.imported = x;
   }
 
   result<publication> read(const std::vector<json_item>& members) {
     for (auto& x : members)
       if (auto why = take(x))
         return *why;
+    return finish();
+  }
+
+  /// Behind the last `take`.
+  result<publication> finish() {
     if (auto why = take_topics())
       return *why;
     if (auto why = take_users())
@@ -99,43 +105,44 @@ public:
     return draft_.finish(limits_);
   }
 
-private:
+  /// @param x lives until `finish`
   status take(const json_item& x) {
-    if (x.name == "topic") {
+    std::string_view name = x.name;
+    if (name == "topic") {
       topic_ = &x;
       return std::nullopt;
     }
-    if (x.name == "topics") {
+    if (name == "topics") {
       topics_ = &x;
       return std::nullopt;
     }
-    if (x.name == "users") {
+    if (name == "users") {
       users_ = &x;
       return std::nullopt;
     }
-    if (x.name == "data") {
+    if (name == "data") {
       data_ = &x;
       return std::nullopt;
     }
-    if (x.name == "encoding") {
+    if (name == "encoding") {
       if (x.kind != json_kind::string || x.source != "\"base64\"")
-        return must_be(x.name, "\"base64\"");
+        return must_be(name, "\"base64\"");
       base64_ = true;
       return std::nullopt;
     }
-    auto setter = setter_of(x.name);
+    auto setter = setter_of(name);
     if (!setter)
-      return failure{errc::invalid_event,
-                     "there is no field '" + for_log(x.name) + "' in an event"};
+      return failure{errc::invalid_event, "there is no field '" + for_log(name) + "' in an event"};
     if (x.kind == json_kind::null)
       return std::nullopt;
-    if (x.name == "ttl" && x.source == "0")
+    if (name == "ttl" && x.source == "0")
       return draft_.set_ttl(x.source);
     if (x.kind != json_kind::string)
-      return must_be(x.name, "a string");
+      return must_be(name, "a string");
     return (draft_.*setter)(x.text());
   }
 
+private:
   using setter = status (event_draft::*)(std::string_view);
 
   static setter setter_of(std::string_view name) {
@@ -169,6 +176,10 @@ private:
       return std::nullopt;
     if (topics_->kind != json_kind::array)
       return must_be("topics", "an array of strings");
+    auto inside = topics_->source.substr(1, topics_->source.size() - 2);
+    if (inside.starts_with('"') && inside.find('"', 1) == inside.size() - 1
+        && inside.find('\\') == inside.npos) // one name as it is, as in most lists
+      return draft_.add_topic(inside.substr(1, inside.size() - 2), limits_);
     auto names = scan_array(topics_->source);
     if (!names)
       return names.error();
@@ -314,35 +325,36 @@ result<publication> parse_exported(std::string_view json, const limits_config& l
   std::optional<event_id> id;
   std::optional<int64_t> time;
   std::optional<int64_t> expires{0};
-  std::vector<json_item> published; // as the publisher could have written them
-  published.reserve(members->size());
+  envelope_reader reader{limits}; // gets what the publisher could have written
+  status refused;
+  std::string room;
   for (auto& x : *members) {
+    std::string_view name = x.name;
     auto is_text = x.kind == json_kind::string;
-    auto is_default = (x.name == "type" && x.source == "\"message\"") || x.source == "\"\"";
-    if (x.name == "id" && is_text) {
-      id = event_id::parse(x.text());
-    } else if (x.name == "time" && is_text) {
-      time = parse_rfc3339(x.text());
-    } else if (x.name == "expires" && is_text) {
-      expires = parse_rfc3339(x.text());
-    } else if (x.name == "data" || (x.name != "topic" && !is_default)) {
-      if (x.name == "event_id")
+    auto is_default = (name == "type" && x.source == "\"message\"") || x.source == "\"\"";
+    if (name == "id" && is_text) {
+      id = event_id::parse(x.text(room));
+    } else if (name == "time" && is_text) {
+      time = parse_rfc3339(x.text(room));
+    } else if (name == "expires" && is_text) {
+      expires = parse_rfc3339(x.text(room));
+    } else if (name == "data" || (name != "topic" && !is_default)) {
+      if (name == "event_id")
         x.name = "id";
-      published.push_back(std::move(x));
+      if (!refused)
+        refused = reader.take(x);
     }
   }
   if (!id || !time || !expires)
     return failure{errc::invalid_event, "this is no event as tidings export writes it"};
   if (*expires != 0 && *expires <= now_ms)
     return failure{errc::not_found, "the event has expired"};
-  envelope_reader reader{limits};
-  reader.take_users_from_topics();
-  auto made = reader.read(published);
-  if (!made)
-    return made;
-  made->imported = {std::min(*time, now_ms), *expires};
-  made->key = key_of_imported(*id);
-  made->fingerprint = 0; // an id stands for one event
+  if (refused)
+    return *refused;
+  reader.set_history({std::min(*time, now_ms), *expires});
+  auto made = reader.finish();
+  if (made)
+    made->key = key_of_imported(*id);
   return made;
 }
 

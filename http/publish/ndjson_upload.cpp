@@ -215,6 +215,8 @@ private:
     sent_ = std::exchange(lines_, {});
     group_bytes_ = 0;
     auto group = std::exchange(group_, {});
+    if (!complete_)
+      group_.reserve(group.size());
     if (group.empty())
       return answer_refusals(c);
     if (!imports_) // whoever repeats an import
