@@ -1,14 +1,17 @@
 #include "storage/keys.hpp"
 
 #include "tidings/bytes.hpp"
+#include "tidings/publication.hpp"
 
 #include <algorithm>
+#include <array>
 
 namespace tidings::storage {
 
 namespace {
 
 constexpr uint8_t topic_version = 1;
+constexpr uint8_t key_page_version = 4;
 constexpr uint8_t key_version = 3;
 constexpr uint8_t key_version_of_schema_3 = 2;
 constexpr uint8_t key_version_without_slot = 1;
@@ -34,6 +37,25 @@ std::optional<name_and_position> parse_pair(std::string_view key) noexcept {
   auto size = key.size() - lsn_bytes - 1;
   return name_and_position{key.substr(0, size),
                            lsn{load_big_endian<uint64_t>(key.data() + size + 1)}};
+}
+
+/// An entry as a page has it. Each number is stored as its XOR with that of the entry before.
+using page_row = std::array<uint64_t, 7>;
+
+page_row to_row(const idempotency_entry& x) noexcept {
+  return {static_cast<uint64_t>(x.expires_at_ms),
+          to_integer(x.position),
+          x.origin.incarnation,
+          x.origin.sequence,
+          static_cast<uint64_t>(x.time_ms),
+          x.fingerprint,
+          x.slot};
+}
+
+idempotency_entry from_row(const page_row& x) noexcept {
+  auto [expiry, position, incarnation, sequence, time, fingerprint, slot] = x;
+  return {static_cast<int64_t>(expiry), static_cast<uint32_t>(slot), lsn{position},
+          {incarnation, sequence},      static_cast<int64_t>(time),  fingerprint};
 }
 
 } // namespace
@@ -155,6 +177,58 @@ std::optional<idempotency_entry> parse_idempotency(std::string_view value) noexc
   if (!in.done() || x.slot != slot)
     return std::nullopt;
   return x;
+}
+
+std::optional<std::string_view> page_of_key(std::string_view key) noexcept {
+  constexpr size_t least_behind_node = 4; // two numbers, each with the count of its digits
+  if (!key.starts_with(imported_keys)
+      || key.size() < node_of_imported(key).size() + least_behind_node)
+    return std::nullopt;
+  return key.substr(0, key.size() - 1);
+}
+
+void encode_key_page(std::string& out, const key_page& x) {
+  out.assign(1, static_cast<char>(key_page_version));
+  int64_t expiry = 0;
+  for (auto& [last, entry] : x)
+    expiry = std::max(expiry, entry.expires_at_ms);
+  append_u64(out, static_cast<uint64_t>(expiry));
+  page_row before{};
+  for (auto& [last, entry] : x) {
+    out += static_cast<char>(last);
+    auto row = to_row(entry);
+    for (size_t i = 0; i < row.size(); ++i)
+      append_varint(out, row[i] ^ before[i]);
+    before = row;
+  }
+}
+
+std::optional<key_page> parse_key_page(std::string_view value) {
+  byte_reader in{value};
+  if (in.u8() != key_page_version)
+    return std::nullopt;
+  in.u64();
+  key_page page;
+  page.reserve(keys_per_page);
+  page_row row{};
+  do {
+    auto last = in.u8();
+    for (auto& number : row)
+      number ^= in.varint();
+    if (!in.ok() || (!page.empty() && last <= page.rbegin()->first) || row.back() > UINT32_MAX)
+      return std::nullopt;
+    page.emplace_hint(page.end(), last, from_row(row));
+  } while (!in.done());
+  return page;
+}
+
+std::optional<int64_t> parse_key_expiry(std::string_view value) noexcept {
+  if (auto x = parse_idempotency(value))
+    return x->expires_at_ms;
+  byte_reader in{value};
+  auto is_page = in.u8() == key_page_version;
+  auto expiry = static_cast<int64_t>(in.u64());
+  return is_page && in.ok() ? std::optional{expiry} : std::nullopt;
 }
 
 void encode_mailbox_key(std::string& out, std::string_view user, lsn item) {

@@ -3,6 +3,8 @@
 #include "tidings/mailbox.hpp"
 #include "tidings/position.hpp"
 
+#include <boost/container/flat_map.hpp>
+
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -87,6 +89,24 @@ struct idempotency_entry {
 void encode_idempotency(std::string& out, const idempotency_entry& x);
 
 std::optional<idempotency_entry> parse_idempotency(std::string_view value) noexcept;
+
+/// The entries of keys that differ in their last character alone, by that character. Keys of
+/// imported events are stored so: they come in their order, and what takes time is the number of
+/// entries.
+using key_page = boost::container::flat_map<uint8_t, idempotency_entry>;
+
+/// That character is a hexadecimal digit.
+inline constexpr size_t keys_per_page = 16;
+
+/// The name of the page that a key belongs in; nullopt: it has an entry of its own.
+std::optional<std::string_view> page_of_key(std::string_view key) noexcept;
+
+void encode_key_page(std::string& out, const key_page& x);
+
+std::optional<key_page> parse_key_page(std::string_view value);
+
+/// When the last key in a value of either kind expires.
+std::optional<int64_t> parse_key_expiry(std::string_view value) noexcept;
 
 // -- mailbox
 

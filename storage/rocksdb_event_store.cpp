@@ -5,12 +5,14 @@
 #include "storage/erasure/erasure_sweep.hpp"
 #include "storage/erasure/known_erasures.hpp"
 #include "storage/indexes/imported_ids.hpp"
+#include "storage/indexes/key_index.hpp"
 #include "storage/indexes/topic_listing.hpp"
 #include "storage/keys.hpp"
 #include "storage/log/entry_presenter.hpp"
 #include "storage/log/store_reader.hpp"
 #include "storage/start/store_opening.hpp"
 #include "storage/start/witness.hpp"
+#include "storage/upkeep/bulk_load.hpp"
 #include "storage/upkeep/disk_usage.hpp"
 #include "storage/upkeep/maintenance.hpp"
 #include "storage/upkeep/retention_sweep.hpp"
@@ -32,6 +34,7 @@ struct rocksdb_event_store::impl {
   mailbox_index mailboxes;
   store_reader reader;
   guarded_clock::doubts clock_doubt = guarded_clock::doubts::none;
+  bulk_load bulk{*store.db};
   maintenance background;
   disk_usage usage;
   checkpoint held;
@@ -124,6 +127,7 @@ rocksdb_event_store::open(const storage_config& settings, const mailbox_config& 
   x->background.start([self = x.get()] {
     self->mark.touch();
     self->watch_clock();
+    self->bulk.end_if_idle();
   });
   return std::unique_ptr<rocksdb_event_store>{new rocksdb_event_store{std::move(x)}};
 }
@@ -227,7 +231,12 @@ status rocksdb_event_store::append(std::span<log_entry> entries, bool sync) {
   if (std::any_of(entries.begin(), entries.end(), is_stored))
     if (auto full = check_space(std::none_of(entries.begin(), entries.end(), is_event)))
       return full;
-  return impl_->writer.append(entries, sync);
+  auto before = impl_->store.db->written_bytes();
+  auto failed = impl_->writer.append(entries, sync);
+  auto is_imported = [](const log_entry& x) { return x.key.starts_with(imported_keys); };
+  if (!failed && std::any_of(entries.begin(), entries.end(), is_imported))
+    impl_->bulk.add(impl_->store.db->written_bytes() - before);
+  return failed;
 }
 
 result<bool> rocksdb_event_store::trim(const retention_rule& bound_of, uint64_t mark) {
@@ -295,30 +304,19 @@ std::optional<lsn> rocksdb_event_store::find(const event_id& x) const {
 
 result<std::optional<key_entry>> rocksdb_event_store::find_key(std::string_view key,
                                                                int64_t now_ms) const {
-  auto value = impl_->store.db->find(family::key, key);
-  if (!value)
-    return value.error();
-  if (!*value)
-    return std::optional<key_entry>{};
-  auto x = parse_idempotency(**value);
-  if (!x)
-    return failure{errc::storage_corrupt, "an entry of the key index cannot be read"};
-  if (x->expires_at_ms <= now_ms)
+  auto known = read_key(*impl_->store.db, key);
+  if (!known)
+    return known.error();
+  auto& x = *known;
+  if (!x || x->expires_at_ms <= now_ms)
     return std::optional<key_entry>{};
   auto node = impl_->store.heads->node_of(x->slot);
   return std::optional<key_entry>{{x->position, node, x->origin, x->time_ms, x->fingerprint}};
 }
 
 bool rocksdb_event_store::is_free(std::string_view first, std::string_view last) const {
-  auto& db = *impl_->store.db;
-  std::string behind{last};
-  behind += '\0';
-  rocksdb::Slice end{behind};
-  rocksdb::ReadOptions options;
-  options.iterate_upper_bound = &end;
-  std::unique_ptr<rocksdb::Iterator> at{db.raw().NewIterator(options, db.at(family::key))};
-  at->Seek(slice(first));
-  return !at->Valid() && at->status().ok();
+  key_walk walk{*impl_->store.db};
+  return !(walk.to_first_from(first) && walk.key() <= last) && !walk.has_failed();
 }
 
 std::vector<log_head> rocksdb_event_store::heads() const {

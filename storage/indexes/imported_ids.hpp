@@ -19,8 +19,9 @@ namespace tidings::storage {
 std::optional<resolved_cursor> resolve_imported(const database& db, const cursor& x,
                                                 int64_t now_ms);
 
-/// Marks the nodes whose events are imported in another order than they had: no place in the log
-/// parts what their readers have seen from the rest.
+/// Finds the nodes whose events are imported in another order than they had: no place in the log
+/// parts what their readers have seen from the rest. The mark of such a node is a key that ends
+/// with it.
 class import_order {
 public:
   explicit import_order(const database& db) : db_(db) {
@@ -32,8 +33,8 @@ public:
     greatest_.clear();
   }
 
-  /// @param entry what is stored under the key; the mark lasts as long
-  void add(rocksdb::WriteBatch& to, std::string_view key, std::string_view entry);
+  /// Takes note of a key, and says whether it is behind all others of its node.
+  bool goes_on_with(std::string_view key);
 
 private:
   const database& db_;

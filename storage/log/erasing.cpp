@@ -53,6 +53,7 @@ status log_writer::erase(std::span<const lsn> places, lsn witnessed) {
     if (auto failed = erase_entry(at, x, **value, at == witnessed || at == end_.position))
       return failed;
   }
+  keys_.finish();
   return batch_.Count() == 0 ? std::nullopt : db_.write(batch_, false);
 }
 
@@ -90,7 +91,7 @@ status log_writer::erase_entry(lsn at, const decoded_entry& x, const std::string
   }
   if (is_whole) {
     if (x.has_key)
-      if (auto failed = erase_key(x.key, at))
+      if (auto failed = keys_.erase(x.key, at))
         return failed;
     encode_erased(value_, x, gone.nameless, now);
   } else if (gone.nameless != 0) {
@@ -107,16 +108,6 @@ status log_writer::erase_entry(lsn at, const decoded_entry& x, const std::string
     set_released(value_, released);
   }
   batch_.Put(db_.at(family::log), slice(log_key{at}.view()), value_);
-  return std::nullopt;
-}
-
-status log_writer::erase_key(std::string_view key, lsn of) {
-  auto value = db_.find(family::key, key);
-  if (!value)
-    return value.error();
-  auto known = *value ? parse_idempotency(**value) : std::nullopt;
-  if (known && known->position == of)
-    batch_.Delete(db_.at(family::key), slice(key));
   return std::nullopt;
 }
 

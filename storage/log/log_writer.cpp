@@ -50,7 +50,7 @@ status log_writer::append(std::span<log_entry> entries, bool sync) {
 
 void log_writer::begin() {
   batch_.Clear();
-  keys_.clear();
+  keys_.begin();
   told_.clear();
   imports_.begin();
   moved_ = heads_.by_slot();
@@ -315,13 +315,12 @@ status log_writer::put(const log_entry& x, std::string_view key, uint64_t finger
                          x.content.origin,
                          x.content.time_ms,
                          fingerprint};
-  encode_idempotency(entry, made);
-  batch_.Put(db_.at(family::key), slice(key), entry);
+  if (is_imported && imports_.goes_on_with(key))
+    return keys_.put_last(key, made);
   if (is_imported)
-    imports_.add(batch_, key, entry);
-  if (mailboxes_.is_shared()) // alone, no record comes twice
-    keys_.insert_or_assign(std::string{key}, made);
-  return std::nullopt;
+    if (auto failed = keys_.put(node_of_imported(key), made)) // the mark lasts as long
+      return failed;
+  return keys_.put(key, made);
 }
 
 /// Used by two nodes: who asks here goes on getting the answer given here, and who reads here gets
@@ -333,16 +332,10 @@ result<known_publish> log_writer::look_up(const decoded_entry& x, slot_position 
     found.twins.assign(x.twin_span().begin(), x.twin_span().end());
   if (!x.has_key)
     return found;
-  std::optional<idempotency_entry> first;
-  if (auto i = keys_.find(x.key); i != keys_.end()) {
-    first = i->second;
-  } else {
-    auto stored = db_.find(family::key, x.key);
-    if (!stored)
-      return stored.error();
-    if (*stored)
-      first = parse_idempotency(**stored);
-  }
+  auto known = keys_.find(x.key);
+  if (!known)
+    return known.error();
+  auto& first = *known;
   auto is_itself = first && before && first->slot == before->slot && first->origin == before->at;
   if (!first || is_itself || first->expires_at_ms <= x.time_ms)
     return found;
@@ -390,6 +383,7 @@ void log_writer::put_gone(lsn at, const decoded_entry& x) {
 }
 
 status log_writer::commit(bool sync) {
+  keys_.finish();
   if (auto failed = db_.write(batch_, sync))
     return failed;
   heads_.move_all(moved_, end_.position);

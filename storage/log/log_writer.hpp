@@ -2,6 +2,7 @@
 
 #include "storage/database.hpp"
 #include "storage/indexes/imported_ids.hpp"
+#include "storage/indexes/key_index.hpp"
 #include "storage/indexes/origin_heads.hpp"
 #include "storage/indexes/origin_index.hpp"
 #include "storage/keys.hpp"
@@ -12,7 +13,6 @@
 #include <array>
 #include <atomic>
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -127,9 +127,6 @@ private:
   /// @param is_witnessed whether its chain has to stay
   status erase_entry(lsn at, const decoded_entry& x, const std::string& value, bool is_witnessed);
 
-  /// The key of a record that goes.
-  status erase_key(std::string_view key, lsn of);
-
   /// The entry itself is in `value_`.
   status put(const log_entry& x, std::string_view key, uint64_t fingerprint,
              const known_publish& known = {});
@@ -192,7 +189,7 @@ private:
   mailbox_batch mailboxes_;
   import_order imports_{db_};
   rocksdb::WriteBatch batch_;
-  std::map<std::string, idempotency_entry, std::less<>> keys_; // in the batch
+  key_batch keys_{db_, batch_};
   std::string key_;
   std::string value_;
 };

@@ -58,11 +58,6 @@ public:
   /// An item is taken away, and what its users did with it.
   status take_item(rocksdb::WriteBatch& to, lsn from, const event& x);
 
-  /// Whether the batch may hold what other nodes have done, too.
-  bool is_shared() const noexcept {
-    return is_shared_;
-  }
-
   /// The entries that have gone in this batch because their users were done with them, user and
   /// item, since the last call.
   std::vector<std::pair<std::string, lsn>> take_dismissed() {

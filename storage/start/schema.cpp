@@ -1,5 +1,7 @@
 #include "storage/start/schema.hpp"
 
+#include "storage/indexes/key_index.hpp"
+
 #include <algorithm>
 #include <string>
 
@@ -25,6 +27,7 @@ const schema& current_schema() {
       {2, [](database&) -> status { return std::nullopt; }},
       // Places and keys name any number of nodes. Those of before are read as they are.
       {3, [](database&) -> status { return std::nullopt; }},
+      {4, gather_key_pages},
     }};
   return instance;
 }

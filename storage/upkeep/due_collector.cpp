@@ -123,7 +123,7 @@ due_function topic_due(int64_t gap_memory_ms) {
 
 due_function key_due() {
   return [](std::string_view, std::string_view value) {
-    auto x = parse_idempotency(value);
+    auto x = parse_key_expiry(value);
     return x ? key_due_ms(*x) : never_due;
   };
 }

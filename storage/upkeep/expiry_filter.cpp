@@ -123,7 +123,7 @@ public:
 
 protected:
   Decision decide(std::string_view, std::string_view value, std::string&) const override {
-    auto x = parse_idempotency(value);
+    auto x = parse_key_expiry(value);
     return x && judge_key(rules_, *x) == forgetting::remove ? Decision::kRemove : Decision::kKeep;
   }
 };

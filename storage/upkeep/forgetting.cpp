@@ -44,8 +44,8 @@ forgetting judge_topic_floor(const forgetting_rules& rules, lsn floor) noexcept 
   return floor <= rules.floor ? forgetting::remove : forgetting::keep;
 }
 
-forgetting judge_key(const forgetting_rules& rules, const idempotency_entry& x) noexcept {
-  return is_past(x.expires_at_ms, rules.now_ms) ? forgetting::remove : forgetting::keep;
+forgetting judge_key(const forgetting_rules& rules, int64_t expires_at_ms) noexcept {
+  return is_past(expires_at_ms, rules.now_ms) ? forgetting::remove : forgetting::keep;
 }
 
 forgetting judge_mailbox(const forgetting_rules& rules, const mailbox_entry& x) noexcept {
@@ -68,8 +68,8 @@ int64_t topic_due_ms(const topic_entry& x, int64_t gap_memory_ms) noexcept {
   return x.expires_at_ms == 0 ? never_due : plus(x.expires_at_ms, gap_memory_ms);
 }
 
-int64_t key_due_ms(const idempotency_entry& x) noexcept {
-  return x.expires_at_ms == 0 ? never_due : x.expires_at_ms;
+int64_t key_due_ms(int64_t expires_at_ms) noexcept {
+  return expires_at_ms == 0 ? never_due : expires_at_ms;
 }
 
 int64_t mailbox_due_ms(const mailbox_entry& x, int64_t keep_read_ms) noexcept {

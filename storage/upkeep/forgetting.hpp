@@ -36,7 +36,7 @@ forgetting judge_topic(const forgetting_rules& rules, lsn position, const topic_
 /// Of the entry that holds a topic's retention floor.
 forgetting judge_topic_floor(const forgetting_rules& rules, lsn floor) noexcept;
 
-forgetting judge_key(const forgetting_rules& rules, const idempotency_entry& x) noexcept;
+forgetting judge_key(const forgetting_rules& rules, int64_t expires_at_ms) noexcept;
 
 forgetting judge_mailbox(const forgetting_rules& rules, const mailbox_entry& x) noexcept;
 
@@ -50,7 +50,7 @@ int64_t log_due_ms(const record_head& x, int64_t gap_memory_ms) noexcept;
 
 int64_t topic_due_ms(const topic_entry& x, int64_t gap_memory_ms) noexcept;
 
-int64_t key_due_ms(const idempotency_entry& x) noexcept;
+int64_t key_due_ms(int64_t expires_at_ms) noexcept;
 
 int64_t mailbox_due_ms(const mailbox_entry& x, int64_t keep_read_ms) noexcept;
 

@@ -15,6 +15,8 @@ void tidings::fuzz::run(std::string_view input) {
   (void)parse_topic_entry(input);
   (void)parse_topic_floor(input);
   (void)parse_origin(input.substr(0, input.size() / 2), input.substr(input.size() / 2));
+  (void)parse_key_expiry(input);
+  (void)parse_key_page(input);
   (void)parse_idempotency(input);
   (void)decode_body(input, entry);
   if (!decode_entry(input, entry))

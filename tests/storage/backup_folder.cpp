@@ -235,7 +235,7 @@ CAF_TEST(a start removes what was held) {
 }
 
 CAF_TEST(stores of every schema can be backed up) {
-  for (auto name : {"store-v1", "store-v2", "store-v3", "store-v4"}) {
+  for (auto name : {"store-v1", "store-v2", "store-v3", "store-v4", "store-v5"}) {
     close();
     fs::remove_all(directory());
     fs::copy(fs::path{source_path("tests/fixtures")} / name, directory(),

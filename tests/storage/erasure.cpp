@@ -189,6 +189,23 @@ CAF_TEST(a topic can be filled again by an import) {
   CAF_CHECK_EQUAL(store->erased_topics(x, key, clock.wall + 1), 0u);
 }
 
+CAF_TEST(imported keys go with their events and leave their neighbours) {
+  for (uint64_t i = 1; i <= 16; ++i) {
+    auto x = make_entry(i % 2 == 0 ? "goes" : "stays", "x");
+    x.key = key_of_imported({77, {1, i}});
+    append_one(*store, x);
+  }
+  pass(minute_ms);
+  order(*store, erasure_kind::topic, {"goes"});
+  while (*store->sweep_erased())
+    continue;
+  for (uint64_t i = 1; i <= 16; ++i) {
+    auto found = store->find_key(key_of_imported({77, {1, i}}), clock.wall);
+    CAF_REQUIRE(found);
+    CAF_CHECK_EQUAL(found->has_value(), i % 2 != 0);
+  }
+}
+
 CAF_TEST(nothing names a user who has been erased) {
   auto for_all = send_to_everyone();
   auto own = make_item({user_topic("ada-77c1")}, "for ada alone");

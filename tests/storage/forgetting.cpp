@@ -51,8 +51,8 @@ CAF_TEST(index entries follow the log) {
   CAF_CHECK(judge_topic(rules, lsn{10}, {0, 0, false}) == forgetting::keep);
   CAF_CHECK(judge_topic_floor(rules, lsn{10}) == forgetting::remove);
   CAF_CHECK(judge_topic_floor(rules, lsn{11}) == forgetting::keep);
-  CAF_CHECK(judge_key(rules, {600}) == forgetting::remove);
-  CAF_CHECK(judge_key(rules, {601}) == forgetting::keep);
+  CAF_CHECK(judge_key(rules, 600) == forgetting::remove);
+  CAF_CHECK(judge_key(rules, 601) == forgetting::keep);
 }
 
 CAF_TEST(entries of mailboxes go when they expire or have been read for long) {

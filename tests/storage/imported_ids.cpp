@@ -6,6 +6,8 @@
 #include <caf/test/dsl.hpp>
 
 #include <initializer_list>
+#include <map>
+#include <random>
 #include <string>
 #include <vector>
 
@@ -26,6 +28,13 @@ struct fixture : store_fixture {
     for (auto& id : ids)
       entries.emplace_back(make_entry("t", "x")).key = key_of_imported(id);
     CAF_REQUIRE(!store->append(entries, false));
+  }
+
+  /// 0: unknown
+  uint64_t position_of(const event_id& id, int64_t now_ms) const {
+    auto found = store->find_key(key_of_imported(id), now_ms);
+    CAF_REQUIRE(found);
+    return to_integer(found->value_or(key_entry{}).position);
   }
 
   std::string place(std::initializer_list<event_id> seen) const {
@@ -78,6 +87,45 @@ CAF_TEST(ids are known for as long as keys) {
   CAF_CHECK_EQUAL(place({{7, {1, 1}}}), "imported 3");
   clock.advance(1);
   CAF_CHECK_EQUAL(place({{7, {1, 1}}}), "unknown_cursor 4");
+}
+
+CAF_TEST(keys that share a page are each as if alone) {
+  std::mt19937 random{18};
+  std::map<std::string, uint64_t> model; // positions
+  auto any = [&] { return event_id{7 + random() % 2, {1 + random() % 2 * 15, random() % 300}}; };
+  for (int round = 0; round < 60; ++round) {
+    std::vector<log_entry> entries;
+    auto id = any();
+    for (auto left = random() % 40; left != 0; --left, id.at.sequence += 1 + random() % 2)
+      if (model.emplace(key_of_imported(id), model.size() + 3).second)
+        entries.emplace_back(make_entry("t", "x")).key = key_of_imported(id);
+    CAF_REQUIRE(!store->append(entries, false));
+    if (round % 20 == 0)
+      CAF_REQUIRE(reopen());
+    for (int i = 0; i < 100; ++i) {
+      id = any();
+      auto first = key_of_imported(id);
+      CAF_REQUIRE_EQUAL(position_of(id, clock.wall), model.contains(first) ? model[first] : 0);
+      id.at.sequence += random() % 20;
+      auto last = key_of_imported(id);
+      CAF_REQUIRE_EQUAL(store->is_free(first, last),
+                        model.lower_bound(first) == model.upper_bound(last));
+    }
+  }
+}
+
+CAF_TEST(a page goes with the last of its keys) {
+  auto half = settings.idempotency_window.count() / 2 + 1;
+  take({{7, {1, 2}}});
+  clock.advance(half);
+  take({{7, {1, 1}}});
+  clock.advance(half);
+  CAF_REQUIRE(!store->maintain(true));
+  CAF_CHECK_EQUAL(position_of({7, {1, 2}}, clock.wall), 0u);
+  CAF_CHECK_EQUAL(position_of({7, {1, 1}}, clock.wall), 4u);
+  clock.advance(half);
+  CAF_REQUIRE(!store->maintain(true));
+  CAF_CHECK_EQUAL(position_of({7, {1, 1}}, 0), 0u);
 }
 
 CAF_TEST_FIXTURE_SCOPE_END

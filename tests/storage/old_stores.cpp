@@ -5,6 +5,7 @@
 #include "storage/cluster_fixture.hpp"
 #include "storage/start/identity_file.hpp"
 #include "support/source_path.hpp"
+#include "tidings/publication.hpp"
 
 #include <caf/test/dsl.hpp>
 
@@ -76,7 +77,9 @@ struct fixture : mailbox_fixture {
     x.key = std::string{"app:there"};
     x.fingerprint = 0x5678;
     append_one(*other.store, x);
-    append_one(*store, make_entry("news", "from here"));
+    auto here = make_entry("news", "from here");
+    here.key = key_of_imported({7, {1, 2}}); // from schema 5 on
+    append_one(*store, here);
     other.send({"eve"});
     std::vector<std::string> bodies;
     for (auto& record : other.records_of(other.id()))
@@ -231,6 +234,34 @@ CAF_TEST(a store of schema 4 is read as it was written) {
   check(17);
   check_items();
   check_others();
+}
+
+// Made by `tidings import` of the events 1 to 40 of one node, whose name is below.
+CAF_TEST(imported ids of schema 4 stay known) {
+  fs::copy(kept("store-v4-imported"), directory(), fs::copy_options::recursive);
+  auto id = *event_id::parse("c1.AWFiY2RlZmcAgLCWyLMGAQ");
+  auto who = **storage::load_identity(settings.directory);
+  for (int round = 0; round < 2; ++round) {
+    CAF_REQUIRE(open());
+    for (id.at.sequence = 1; id.at.sequence <= 40; ++id.at.sequence) {
+      auto key = store->find_key(key_of_imported(id), 0);
+      CAF_REQUIRE(key && key->has_value());
+      CAF_CHECK_EQUAL(to_integer((*key)->position), id.at.sequence);
+    }
+    close();
+    CAF_REQUIRE(!storage::save_identity(settings.directory, who)); // as if it was cut short
+  }
+}
+
+CAF_TEST(a store of schema 5 is read as it was written) {
+  fs::copy(kept("store-v5"), directory(), fs::copy_options::recursive);
+  clock.advance(3 * minute_ms);
+  check(17);
+  check_items();
+  check_others();
+  auto key = store->find_key(key_of_imported({7, {1, 2}}), clock.wall);
+  CAF_REQUIRE(key && key->has_value());
+  CAF_CHECK_EQUAL(to_integer((*key)->position), 15u);
 }
 
 CAF_TEST_FIXTURE_SCOPE_END
