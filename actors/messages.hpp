@@ -127,12 +127,17 @@ public:
   std::string owner;         ///< the member that has to take it; empty: this node
   bool is_forwarded = false; ///< it came from another node
 
+  /// Whether these are events of another broker: no request has both kinds.
+  bool is_import() const {
+    return !items.empty() && items.front().what.imported;
+  }
+
   /// Whether admission to the queue is all that is waited for; known after the last hop.
   bool unattended() const {
     for (auto& x : items)
       if (x.level != durability::none || x.ephemeral)
         return false;
-    return true;
+    return !is_import();
   }
 };
 
@@ -140,6 +145,7 @@ public:
 struct commit_notice {
   batch_ptr batch; ///< nullptr: nothing to deliver, only answers
   std::vector<publish_ptr> answers;
+  bool is_import = false; ///< too much to be worth keeping for who is a little behind
 };
 
 // -- reading

@@ -88,6 +88,8 @@ private:
         f(x);
       return;
     }
+    if (at.next.empty())
+      return;
     auto go_on = [&](std::string_view segment, std::string_view behind) {
       if (auto i = at.next.find(segment); i != at.next.end())
         visit(*i->second, behind, f);

@@ -5,6 +5,7 @@
 #include "actors/runtime/pinned.hpp"
 #include "actors/runtime/recently_used.hpp"
 #include "actors/topic/topic_actor.hpp"
+#include "actors/topic/topic_policy.hpp"
 #include "tidings/ownership.hpp"
 
 #include <caf/all.hpp>
@@ -60,9 +61,20 @@ private:
         item.subscribers = audience_.count(item.what.content.topics, {item.what.content.type});
       if (forwarder_ && !x->is_forwarded && is_taken_elsewhere(x))
         return;
+      if (x->is_import())
+        return store_imported(x);
       x->route = plan_route(x->items);
     }
     self_->send(topic_of(x->route[x->next_hop].topic), x);
+  }
+
+  /// The past wakes no topics, of which it may have millions. All that a topic remembers is its
+  /// rate, and that does not count here.
+  void store_imported(const publish_ptr& x) {
+    for (auto& item : x->items)
+      for (auto& topic : item.what.content.topics)
+        topic_policy{topic, *config_}.apply(item, 0);
+    self_->send(world_->storage, x);
   }
 
   /// Passes on what another member has to take, and refuses what nobody can.

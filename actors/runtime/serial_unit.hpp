@@ -21,6 +21,24 @@ public:
   /// To be called on this thread: call `x.help()` once when what it does now is done.
   virtual void help_soon(serial_unit& x) = 0;
 
+  /// While it lives, what the calling thread sends is left to other threads.
+  class pause {
+  public:
+    pause() noexcept {
+      set_here(nullptr);
+    }
+
+    pause(const pause&) = delete;
+    pause& operator=(const pause&) = delete;
+
+    ~pause() {
+      set_here(before_);
+    }
+
+  private:
+    lender* before_ = here();
+  };
+
 protected:
   ~lender() = default;
 

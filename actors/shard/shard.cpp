@@ -282,6 +282,8 @@ void shard::on_commit(const commit_notice& x) {
     count_answers(x.answers);
   if (x.batch)
     collect(x.batch);
+  if (x.is_import)
+    recent_.keep_newest();
 }
 
 /// They are out: how long they took.

@@ -4,6 +4,7 @@
 #include "actors/connection/connection_actor.hpp"
 #include "actors/runtime/indispensable.hpp"
 #include "actors/runtime/pinned.hpp"
+#include "actors/runtime/serial_unit.hpp"
 #include "actors/shard/stream_id.hpp"
 
 #include <caf/all.hpp>
@@ -72,6 +73,10 @@ public:
   }
 
   void publish(publish_ptr x) override {
+    constexpr size_t many = 64; // worth waking a thread for: this one reads the next meanwhile
+    std::optional<lender::pause> no_time;
+    if (x->items.size() > many)
+      no_time.emplace();
     send(peers_->distributor, std::move(x));
   }
 

@@ -2,9 +2,9 @@
 
 #include "actors/mailbox/mailbox_event.hpp"
 #include "actors/topic/topic_policy.hpp"
-#include "tidings/erasure.hpp"
 
 #include <algorithm>
+#include <map>
 #include <string_view>
 #include <unordered_map>
 
@@ -27,7 +27,7 @@ void commit_group::add(publish_ptr x, int64_t now_ms) {
   if (!x->atomic) {
     auto is_new = is_new_import(*x);
     for (auto& item : items)
-      if (!item.outcome.refused && check_key(item, now_ms, is_new))
+      if (!item.outcome.refused && (is_new || check_key(item, now_ms)))
         enlist(item, now_ms);
     return;
   }
@@ -67,9 +67,9 @@ void commit_group::refuse_what_cannot_be(publish_item& x) const {
 
 /// An import does not bring back what has been erased.
 void commit_group::leave_out_erased(publish_item& x) const {
-  auto keeper = dynamic_cast<const erasure_keeper*>(&store_);
-  auto erased = keeper ? keeper->erased_topics(x.what.content, x.what.key, x.what.imported->time_ms)
-                       : uint32_t{0};
+  auto erased = erasures_
+                  ? erasures_->erased_topics(x.what.content, x.what.key, x.what.imported->time_ms)
+                  : uint32_t{0};
   if (erased == 0)
     return;
   std::vector<std::string> topics;
@@ -87,19 +87,24 @@ void commit_group::leave_out_erased(publish_item& x) const {
   x.retention = std::move(retention);
 }
 
-/// Whether the store has none of these events of another broker: asked once, not for each of them.
+/// Whether the store has none of these events of another broker: asked once for each of its nodes.
 bool commit_group::is_new_import(const publish_request& x) const {
-  auto is_imported = [](auto& item) { return item.what.imported.has_value(); };
-  if (x.items.empty() || !std::all_of(x.items.begin(), x.items.end(), is_imported))
-    return false;
-  auto [first, last] = std::minmax_element(
-    x.items.begin(), x.items.end(), [](auto& a, auto& b) { return a.what.key < b.what.key; });
-  return store_.is_free(first->what.key, last->what.key);
+  std::map<std::string_view, std::pair<std::string_view, std::string_view>> keys; // first and last
+  for (auto& item : x.items) {
+    if (!item.what.imported)
+      return false;
+    std::string_view key = item.what.key;
+    auto& [first, last] = keys.try_emplace(node_of_imported(key), key, key).first->second;
+    first = std::min(first, key);
+    last = std::max(last, key);
+  }
+  return std::all_of(keys.begin(), keys.end(), [this](auto& node) {
+    return store_.is_free(node.second.first, node.second.second);
+  });
 }
 
-/// @param is_new whether the store is known not to have its key
 /// @returns whether the item is to be stored: it has no key, or one that is new
-bool commit_group::check_key(publish_item& x, int64_t now_ms, bool is_new) {
+bool commit_group::check_key(publish_item& x, int64_t now_ms) {
   auto& key = x.what.key;
   if (key.empty())
     return true;
@@ -120,8 +125,6 @@ bool commit_group::check_key(publish_item& x, int64_t now_ms, bool is_new) {
     }
     return false;
   }
-  if (is_new)
-    return true;
   auto known = store_.find_key(key, now_ms);
   if (!known) {
     x.outcome.refused = known.error();
@@ -153,7 +156,7 @@ failure commit_group::conflict() const {
 
 void commit_group::enlist(publish_item& x, int64_t now_ms) {
   if (!x.what.key.empty())
-    // Two items of one atomic request may carry the same new key.
+    // Two items of one request may carry the same new key.
     if (!keys_.emplace(x.what.key, entries_.size()).second) {
       check_key(x, now_ms);
       return;
@@ -161,7 +164,8 @@ void commit_group::enlist(publish_item& x, int64_t now_ms) {
   settle_expiry(x, now_ms);
   bytes_ += x.what.content.data.size() + 64;
   sync_ = sync_ || (!x.ephemeral && x.level >= durability::fsync);
-  log_entry entry;
+  waiting_.push_back({&x, entries_.size(), false});
+  auto& entry = entries_.emplace_back();
   entry.content.content = std::move(x.what.content);
   entry.content.content.ephemeral = x.ephemeral;
   if (x.what.imported)
@@ -172,8 +176,6 @@ void commit_group::enlist(publish_item& x, int64_t now_ms) {
   entry.fingerprint = x.what.fingerprint;
   entry.retention = std::move(x.retention);
   entry.changes = std::move(x.changes);
-  waiting_.push_back({&x, entries_.size(), false});
-  entries_.push_back(std::move(entry));
 }
 
 void commit_group::add(replica_work_ptr x, const config& cfg, int64_t now_ms) {
@@ -187,7 +189,7 @@ void commit_group::add(replica_work_ptr x, const config& cfg, int64_t now_ms) {
     auto& content = entry.content.content;
     bytes_ += entry.body.size();
     if (!entry.key.empty() && entry.content.time_ms + limits_.idempotency_window.count() > now_ms)
-      keys_.emplace(entry.key, entries_.size());
+      keys_.emplace(keys_of_others_.emplace_back(entry.key), entries_.size());
     if (entry.is_gone) {
       entries_.push_back(std::move(entry));
       continue;
@@ -287,6 +289,7 @@ commit_group::outcome commit_group::commit() {
   entries_.clear();
   waiting_.clear();
   keys_.clear();
+  keys_of_others_.clear();
   bytes_ = 0;
   sync_ = false;
   return result;

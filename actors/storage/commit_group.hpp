@@ -2,9 +2,11 @@
 
 #include "actors/cluster/replication.hpp"
 #include "actors/messages.hpp"
+#include "tidings/erasure.hpp"
 #include "tidings/event_store.hpp"
 
 #include <chrono>
+#include <deque>
 #include <functional>
 #include <unordered_map>
 #include <vector>
@@ -75,7 +77,7 @@ private:
   void refuse_what_cannot_be(publish_item& x) const;
   void leave_out_erased(publish_item& x) const;
   bool is_new_import(const publish_request& x) const;
-  bool check_key(publish_item& x, int64_t now_ms, bool is_new = false);
+  bool check_key(publish_item& x, int64_t now_ms);
   failure conflict() const;
   void enlist(publish_item& x, int64_t now_ms);
   void settle_repeat(publish_item& x, const status& broken);
@@ -85,12 +87,14 @@ private:
   void refuse_unless(const failure& why, const std::function<bool(const log_entry&)>& stays);
 
   event_store& store_;
+  const erasure_keeper* erasures_ = dynamic_cast<const erasure_keeper*>(&store_);
   limits limits_;
   const cluster_gate* gate_;
   std::vector<publish_ptr> requests_;
   std::vector<log_entry> entries_;
   std::vector<waiting> waiting_;
-  std::unordered_map<std::string, size_t> keys_; // of entries
+  std::unordered_map<std::string_view, size_t> keys_; // of entries; in `requests_`, or:
+  std::deque<std::string> keys_of_others_;
   std::vector<replica_work_ptr> works_;
   int64_t now_ms_ = 0;
   std::vector<commit_report::refusal> refused_;

@@ -243,7 +243,9 @@ private:
   /// Answers go last: who has one may open a stream on another shard at once, which should begin
   /// behind the event.
   void notify(commit_group::outcome& done) {
-    std::vector<commit_notice> notices(env_.shards.size(), {done.batch, {}});
+    auto is_import = std::any_of(done.answered.begin(), done.answered.end(),
+                                 [](auto& x) { return x->is_import(); });
+    std::vector<commit_notice> notices(env_.shards.size(), {done.batch, {}, is_import});
     std::vector<publish_ptr> of_others;
     for (auto& x : done.answered) {
       auto is_of_others = awaits_quorum(*x) || askers_.contains(x.get());

@@ -147,6 +147,31 @@ class Export(OwnBrokerTest):
             self.assertEqual([content(x) for x in new.log_events()], [content(x) for x in exported])
         self.note(f"{count} events exported and imported three times, once broken off: each is there once")
 
+    def test_one_that_fills_many_write_buffers(self):
+        old, new = self.broker(options=QUICK), self.broker(options=QUICK | {"storage.write-buffer-bytes": "4MiB"})
+        for _ in range(8):
+            self.publish(old, 1000, filler=8000)
+        exported = [content(x) for x in self.export(old)]
+        with new.stream("/topics/t:3") as stream:
+            stream.ready()
+            self.take(new.url)
+            wanted = [x for x in exported if x["topic"] == "t:3"]
+            self.assertTrue([x.data for x in stream.events(len(wanted), 60)] == [x["data"] for x in wanted])
+        self.assertNotIn("cannot tune", new.log())
+        new.kill()
+        new.start()
+        self.take(new.url)
+        self.assertTrue([content(x) for x in self.export(new)] == exported)
+        self.assertTrue([content(x) for x in self.export(new, "t:3")] == wanted)
+
+    def test_the_rules_of_the_new_broker_hold(self):
+        old, new = self.broker(options=QUICK), self.broker(options={"topics.level": "none", "mailbox.items-max": "2"})
+        for title in "abc":
+            old.post("/users/42/mailbox", json.dumps({"title": title}), {"Content-Type": "application/json"})
+        self.export(old)
+        self.take(new.url)
+        self.assertEqual([x["title"] for x in new.log_events("/topics/user:42")], ["b", "c"])
+
     def test_both_go_on_after_a_break_of_the_connection(self):
         old, new = self.broker(options=QUICK), self.broker(options=QUICK)
         self.publish(old, 5000, filler=1000)
