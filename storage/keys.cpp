@@ -209,7 +209,6 @@ std::optional<key_page> parse_key_page(std::string_view value) {
     return std::nullopt;
   in.u64();
   key_page page;
-  page.reserve(keys_per_page);
   page_row row{};
   do {
     auto last = in.u8();

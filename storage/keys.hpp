@@ -3,9 +3,8 @@
 #include "tidings/mailbox.hpp"
 #include "tidings/position.hpp"
 
-#include <boost/container/flat_map.hpp>
-
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -93,10 +92,7 @@ std::optional<idempotency_entry> parse_idempotency(std::string_view value) noexc
 /// The entries of keys that differ in their last character alone, by that character. Keys of
 /// imported events are stored so: they come in their order, and what takes time is the number of
 /// entries.
-using key_page = boost::container::flat_map<uint8_t, idempotency_entry>;
-
-/// That character is a hexadecimal digit.
-inline constexpr size_t keys_per_page = 16;
+using key_page = std::map<uint8_t, idempotency_entry>;
 
 /// The name of the page that a key belongs in; nullopt: it has an entry of its own.
 std::optional<std::string_view> page_of_key(std::string_view key) noexcept;

@@ -2,8 +2,6 @@
 
 #include "tidings/bytes.hpp"
 
-#include <boost/endian/conversion.hpp>
-
 #include <algorithm>
 
 namespace tidings::storage {
@@ -54,8 +52,7 @@ private:
       return found;
     if (x.size() != y.size())
       return order(x.size(), y.size());
-    using boost::endian::endian_reverse;
-    return order(endian_reverse(load(y, common)), endian_reverse(load(x, common)));
+    return order(__builtin_bswap64(load(y, common)), __builtin_bswap64(load(x, common)));
   }
 };
 

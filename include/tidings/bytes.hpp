@@ -1,7 +1,6 @@
 #pragma once
 
-#include <boost/endian/conversion.hpp>
-
+#include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
@@ -13,9 +12,18 @@ namespace tidings {
 // Integers as bytes: big endian, so that the order of keys is the order of numbers, and LEB128 for
 // lengths.
 
+/// From the machine's order to big endian, or back.
+template <class T>
+T swap_big_endian(T x) noexcept {
+  if constexpr (std::endian::native == std::endian::big)
+    return x;
+  else
+    return static_cast<T>(__builtin_bswap64(x) >> (64 - 8 * sizeof x));
+}
+
 template <class T>
 void store_big_endian(char* to, T x) noexcept {
-  boost::endian::native_to_big_inplace(x);
+  x = swap_big_endian(x);
   std::memcpy(to, &x, sizeof x);
 }
 
@@ -23,7 +31,7 @@ template <class T>
 T load_big_endian(const char* from) noexcept {
   T x = 0;
   std::memcpy(&x, from, sizeof x);
-  return boost::endian::big_to_native(x);
+  return swap_big_endian(x);
 }
 
 inline void append_u64(std::string& out, uint64_t x) {

@@ -118,7 +118,7 @@ status key_batch::put(std::string_view key, const idempotency_entry& x) {
 
 status key_batch::put_last(std::string_view key, const idempotency_entry& x) {
   if (auto name = page_of_key(key); name && key.ends_with('0')) // none before it in its page
-    pages_.try_emplace(pages_.end(), std::string{*name})->second.keys.reserve(keys_per_page);
+    pages_.try_emplace(pages_.end(), std::string{*name});
   return put(key, x);
 }
 
