@@ -1,7 +1,6 @@
 """The profile `dashboard`: each user's own stream. Tests carry the number of the promise that they keep."""
 
 import json
-import os
 
 from support.profile import JSON, ProfileTest
 from support.waiting import eventually
@@ -95,11 +94,9 @@ class Dashboard(ProfileTest):
         broker = self.broker()
         self.open_stream(broker, PATH)
         self.send("activity_saved", SAVED, broker=broker)
-        for task in os.listdir(f"/proc/{broker.pid}/task"):
-            with open(f"/proc/{broker.pid}/task/{task}/children") as file:
-                self.assertEqual(file.read(), "", "it starts no other process")
+        self.assertEqual(set(broker.of_each_thread("children")), {""}, "it starts no other process")
         # It has sockets of its own clients, and asks nobody.
-        inodes = {os.readlink(f"/proc/{broker.pid}/fd/{x}") for x in os.listdir(f"/proc/{broker.pid}/fd")}
+        inodes = broker.open_files()
         ports = set()
         for name in ("tcp", "tcp6"):
             with open(f"/proc/net/{name}") as file:

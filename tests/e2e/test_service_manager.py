@@ -1,7 +1,6 @@
 """What the broker tells the service manager that started it, such as systemd: sd_notify(3)."""
 
 import os
-import pathlib
 import signal
 import socket
 import subprocess
@@ -89,7 +88,7 @@ class ServiceManager(OwnBrokerTest):
         self.addCleanup(disk.wait)
         self.addCleanup(disk.kill)
         publisher = threading.Thread(target=broker.post, args=("/topics/t", "x"), daemon=True)
-        eventually(lambda: all(f"TracerPid:\t{disk.pid}\n" in x.read_text() for x in pathlib.Path(f"/proc/{broker.pid}/task").glob("*/status")))
+        eventually(lambda: all(f"TracerPid:\t{disk.pid}\n" in x for x in broker.of_each_thread("status")))
         publisher.start()
         eventually(lambda: self.hears_nothing(1), 20, "no word from a broker that hangs")
         self.assertEqual(broker.get("/healthz").status, 200)

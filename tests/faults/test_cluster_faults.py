@@ -855,7 +855,7 @@ class Power(ClusterFault):
         for node in cluster:
             node.signal(signal.SIGSTOP)
         for node in cluster:
-            eventually(node._stands_still, 20)
+            node.pause()
         for node in cluster:
             disks[node.name].cut()
         for node in cluster:

@@ -23,23 +23,10 @@ class PowerCut(OwnBrokerTest):
     options = {"storage.write-buffer-bytes": "8MiB", "topics.level": "none"}
 
     def cut(self, disk, broker):
-        self.stand_still(broker)
+        broker.pause()
         disk.cut()
         broker.kill()
         disk.power_up()
-
-    def stand_still(self, broker):
-        """Each thread: a sync must not be under way."""
-        broker.signal(signal.SIGSTOP)
-
-        def stopped():
-            for task in os.listdir(f"/proc/{broker.pid}/task"):
-                with open(f"/proc/{broker.pid}/task/{task}/stat") as file:
-                    if file.read().rsplit(")", 1)[1].split()[0] != "T":
-                        return False
-            return True
-
-        eventually(stopped, 20, "all threads stand still")
 
     def restart(self, broker):
         begin = time.monotonic()
@@ -165,7 +152,7 @@ for i in itertools.count():
         for _ in self.rounds(60, 3):
             load += self.random.randint(100, 1000)
             storm.wait(load)
-            self.stand_still(broker)
+            broker.pause()
             synced = {number for number, (_, _, level) in storm.answers().items() if level == "fsync"}
             copies.append((disk.copy(self), synced))
             broker.signal(signal.SIGCONT)

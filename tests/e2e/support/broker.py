@@ -1,7 +1,9 @@
 """The real broker as a process: started, stopped, killed and started again on the same port."""
 
 import atexit
+import contextlib
 import os
+import pathlib
 import random
 import re
 import shutil
@@ -171,6 +173,14 @@ class Broker:
     def signal(self, number):
         os.kill(self.pid, number)
 
+    def pause(self):
+        """SIGSTOP; returns when every thread stands still, so that no write or sync is under way."""
+        self.signal(signal.SIGSTOP)
+        eventually(lambda: all(x.rsplit(")", 1)[1].split()[0] == "T" for x in self.of_each_thread("stat")), 20, f"{self.url} stands still")
+
+    def go_on(self):
+        self.signal(signal.SIGCONT)
+
     def stop(self, timeout=20.0):
         """SIGTERM; returns the exit code."""
         self.signal(signal.SIGTERM)
@@ -230,24 +240,26 @@ class Broker:
     def descriptors(self):
         return len(os.listdir(f"/proc/{self.pid}/fd"))
 
-    def descriptors_but_store(self):
-        """Without the files of the store, which come and go."""
-        found = 0
-        for name in os.listdir(f"/proc/{self.pid}/fd"):
-            try:
-                found += not os.readlink(f"/proc/{self.pid}/fd/{name}").startswith(self.data_dir)
-            except FileNotFoundError:
-                pass
+    def _of_each(self, folder, read):
+        """Descriptors and threads may end between the listing and the look at them."""
+        found = []
+        for path in pathlib.Path(f"/proc/{self.pid}/{folder}").iterdir():
+            with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+                found.append(read(path))
         return found
 
+    def open_files(self):
+        return self._of_each("fd", os.readlink)
+
+    def of_each_thread(self, name):
+        return self._of_each("task", lambda x: (x / name).read_text())
+
+    def descriptors_but_store(self):
+        """Without the files of the store, which come and go."""
+        return sum(not x.startswith(self.data_dir) for x in self.open_files())
+
     def sockets(self):
-        found = 0
-        for name in os.listdir(f"/proc/{self.pid}/fd"):
-            try:
-                found += os.readlink(f"/proc/{self.pid}/fd/{name}").startswith("socket:")
-            except FileNotFoundError:
-                pass
-        return found
+        return sum(x.startswith("socket:") for x in self.open_files())
 
     def unsent_bytes(self):
         """What the kernel holds on its connections that the other side's kernel has not taken."""

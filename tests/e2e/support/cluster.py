@@ -2,7 +2,6 @@
 
 import os
 import re
-import signal
 
 from .broker import Broker, free_port, temporary_folder
 from .network import Network
@@ -61,21 +60,6 @@ class Node(Broker):
         for word, member in LINK_EVENT.findall(self.log_since_start()):
             links[member] = word == "linked"
         return {x for x, up in links.items() if up}
-
-    def pause(self):
-        """SIGSTOP; returns when every thread stands still."""
-        self.signal(signal.SIGSTOP)
-        eventually(self._stands_still, 20, f"{self.name} stands still")
-
-    def _stands_still(self):
-        for task in os.listdir(f"/proc/{self.pid}/task"):
-            with open(f"/proc/{self.pid}/task/{task}/stat") as file:
-                if file.read().rsplit(")", 1)[1].split()[0] != "T":
-                    return False
-        return True
-
-    def go_on(self):
-        self.signal(signal.SIGCONT)
 
     def view(self):
         """The cluster as this node sees it; up to half a second old."""
