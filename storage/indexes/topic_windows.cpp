@@ -3,6 +3,8 @@
 #include "storage/indexes/index_walk.hpp"
 #include "storage/keys.hpp"
 
+#include <xxhash.h>
+
 #include <limits>
 
 namespace tidings::storage {
@@ -21,6 +23,10 @@ bool counts(const mailbox_entry& x, std::string_view user, int64_t now_ms) {
   return x.shared == (user == all_users) && !is_expired;
 }
 
+uint64_t count_key(std::string_view topic) {
+  return XXH3_64bits(topic.data(), topic.size());
+}
+
 } // namespace
 
 result<topic_windows::window*> topic_windows::find(std::string_view topic,
@@ -33,17 +39,46 @@ result<topic_windows::window*> topic_windows::find(std::string_view topic,
       count(known);
       return &known;
     }
-    forget(topic);
   }
+  forget(topic);
   windows_.push_back({std::string{topic}, bound, {}, {}, {}, false, false, false, 0});
   auto& fresh = windows_.back();
   if (auto failed = fill(fresh, now_ms)) {
     windows_.pop_back();
     return *failed;
   }
+  add_counted(fresh);
   by_topic_.emplace(fresh.topic, std::prev(windows_.end()));
   count(fresh);
   return &fresh;
+}
+
+result<bool> topic_windows::count_item(std::string_view topic, const retention_window::entry& item,
+                                       uint64_t items_max, int64_t now_ms) {
+  auto half = items_max / 2; // with that much room it is not read again soon
+  if (half == 0 || by_topic_.contains(topic))
+    return false;
+  auto key = count_key(topic);
+  auto i = counts_.find(key);
+  if (i == counts_.end() || i->second >= items_max) { // some may have left meanwhile
+    window x{std::string{topic}, {.items_max = half}};
+    if (auto failed = fill_with_items(x, now_ms))
+      return *failed;
+    add_counted(x);
+    if (x.held.events() > half)
+      return false;
+    i = counts_.insert_or_assign(key, x.held.events()).first;
+  }
+  ++i->second;
+  counted_.emplace_back(key, item);
+  return true;
+}
+
+void topic_windows::add_counted(window& x) const {
+  auto key = count_key(x.topic);
+  for (auto& [of, item] : counted_)
+    if (of == key)
+      x.held.add_newest(item);
 }
 
 topic_windows::window* topic_windows::peek(std::string_view topic) {
@@ -52,6 +87,8 @@ topic_windows::window* topic_windows::peek(std::string_view topic) {
 }
 
 void topic_windows::forget(std::string_view topic) {
+  if (!counts_.empty())
+    counts_.erase(count_key(topic));
   auto i = by_topic_.find(topic);
   if (i == by_topic_.end())
     return;
@@ -202,6 +239,9 @@ void topic_windows::count(window& x) {
 }
 
 void topic_windows::shrink() {
+  counted_.clear();
+  if (counts_.size() > counts_max)
+    counts_.clear();
   while (weight_ > entries_max && windows_.size() > 1) {
     auto& x = windows_.front();
     weight_ -= x.counted;

@@ -9,12 +9,16 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 namespace tidings::storage {
 
 /// The windows of the bounded topics that were written to lately. They can be made again from the
 /// topic index, so the least recently used ones are forgotten when there are too many.
+///
+/// Most mailboxes are far below their bound, and there are too many for a window each. Their items
+/// are only counted.
 class topic_windows {
 public:
   struct window {
@@ -35,12 +39,20 @@ public:
   /// About 24 bytes each.
   static constexpr size_t entries_max = 1'000'000;
 
+  /// Mailboxes that are counted: about 32 bytes each.
+  static constexpr size_t counts_max = 1'000'000;
+
   explicit topic_windows(const database& db) : db_(db) {
     // nop
   }
 
   /// The window of a topic, filled from what is on disk if need be. Valid until `shrink`.
   result<window*> find(std::string_view topic, const topic_retention& bound, int64_t now_ms);
+
+  /// Counts a new item of a mailbox that surely has room for it.
+  /// @returns false if its window has to decide
+  result<bool> count_item(std::string_view topic, const retention_window::entry& item,
+                          uint64_t items_max, int64_t now_ms);
 
   /// The window of a topic if it is in memory.
   window* peek(std::string_view topic);
@@ -51,7 +63,7 @@ public:
   /// Up to `limit` positions of events that are older than what the window holds.
   result<std::vector<lsn>> backlog(window& x, size_t limit, int64_t now_ms) const;
 
-  /// Drops what has not been used for long. Only between batches.
+  /// Drops what has not been used for long. To be called between batches, and only there.
   void shrink();
 
 private:
@@ -61,6 +73,7 @@ private:
   status fill_with_events(window& x, int64_t now_ms) const;
   status fill_with_items(window& x, int64_t now_ms) const;
   status read_floor(window& x) const;
+  void add_counted(window& x) const;
 
   result<std::vector<lsn>> backlog_of_events(window& x, size_t limit) const;
   result<std::vector<lsn>> backlog_of_items(window& x, size_t limit, int64_t now_ms) const;
@@ -71,6 +84,10 @@ private:
   size_t weight_ = 0; // entries of all windows when they were last looked at
   order windows_;     // least recently used first
   std::unordered_map<std::string_view, order::iterator> by_topic_; // keys point into windows_
+
+  // Of mailboxes without a window, by the hash of their topic.
+  std::unordered_map<uint64_t, uint64_t> counts_; // it has no more items than this
+  std::vector<std::pair<uint64_t, retention_window::entry>> counted_; // not on disk yet
 };
 
 } // namespace tidings::storage

@@ -30,7 +30,6 @@ void retention_batch::begin(int64_t now_ms, int64_t delete_now_ms) {
   first_ = lsn{std::numeric_limits<uint64_t>::max()}; // none yet
   now_ms_ = now_ms;
   delete_now_ms_ = delete_now_ms;
-  first_ = lsn{std::numeric_limits<uint64_t>::max()};
   values_.clear();
   ends_.clear();
   rewritten_.clear();
@@ -54,24 +53,35 @@ status retention_batch::add(const log_entry& x, std::string_view value) {
       windows_.forget(topic);
       continue;
     }
-    if (bound.items_max != 0 && !holder_of_item(content, topic))
-      continue;
-    auto window = windows_.find(topic, bound, delete_now_ms_);
-    if (!window)
-      return window.error();
-    if (!(*window)->in_batch) {
-      (*window)->in_batch = true;
-      touched_.push_back(*window);
-    }
-    (*window)->held.add_newest({x.content.position, content.expires_at_ms, payload_bytes(content)});
-    if (bound.items_max != 0) // the window may have been filled from before this batch
-      for (auto& [of, item] : dismissed_)
-        if (of == topic)
-          (*window)->held.remove(item);
-    if (auto failed = apply(**window))
-      return failed;
+    retention_window::entry event{x.content.position, content.expires_at_ms,
+                                  payload_bytes(content)};
+    if (bound.items_max == 0 || holder_of_item(content, topic))
+      if (auto failed = add_to(topic, bound, event))
+        return failed;
   }
   return std::nullopt;
+}
+
+status retention_batch::add_to(const std::string& topic, const topic_retention& bound,
+                               const retention_window::entry& event) {
+  auto has_room = windows_.count_item(topic, event, bound.items_max, delete_now_ms_);
+  if (!has_room)
+    return has_room.error();
+  if (*has_room)
+    return std::nullopt;
+  auto window = windows_.find(topic, bound, delete_now_ms_);
+  if (!window)
+    return window.error();
+  if (!(*window)->in_batch) {
+    (*window)->in_batch = true;
+    touched_.push_back(*window);
+  }
+  (*window)->held.add_newest(event);
+  if (bound.items_max != 0) // the window may have been filled from before this batch
+    for (auto& [of, item] : dismissed_)
+      if (of == topic)
+        (*window)->held.remove(item);
+  return apply(**window);
 }
 
 result<bool> retention_batch::trim(const std::string& topic, const topic_retention& bound,

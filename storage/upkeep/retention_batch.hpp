@@ -52,6 +52,9 @@ public:
   status finish(rocksdb::WriteBatch& batch);
 
 private:
+  status add_to(const std::string& topic, const topic_retention& bound,
+                const retention_window::entry& event);
+
   status apply(topic_windows::window& x);
 
   /// A topic lets go of a record.

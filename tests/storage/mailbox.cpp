@@ -108,6 +108,35 @@ CAF_TEST(the newest are found first and returned in order) {
   CAF_CHECK_EQUAL(show("new", 3), "24 27 30");
 }
 
+CAF_TEST(a mailbox that was only counted keeps its bound in batches of any size) {
+  CAF_REQUIRE(open());
+  for (size_t batch = 1; batch <= 12; ++batch) {
+    auto user = std::to_string(batch);
+    auto item = make_item({user_topic(user)}, "x");
+    item.retention = {{0, 0, 8}};
+    for (auto sent = batch; sent <= 24; sent += batch) {
+      std::vector<log_entry> entries(batch, item);
+      CAF_REQUIRE(!store->append(entries, false));
+      auto held = list(user);
+      CAF_REQUIRE_EQUAL(held.size(), std::min<size_t>(sent, 8));
+      CAF_CHECK_EQUAL(to_integer(held.front().item), to_integer(store->last()) + 1 - held.size());
+    }
+  }
+}
+
+CAF_TEST(items that came under another bound count too) {
+  CAF_REQUIRE(open());
+  for (auto other : {topic_retention{}, topic_retention{100, 0}, topic_retention{0, 0, 100}}) {
+    auto user = std::to_string(to_integer(store->last()));
+    auto item = make_item({user_topic(user)}, "x");
+    for (int i = 0; i <= 10; ++i) {
+      item.retention = {i % 10 == 0 ? topic_retention{0, 0, 8} : other};
+      append_one(*store, item);
+    }
+    CAF_CHECK_EQUAL(list(user).size(), 8u);
+  }
+}
+
 CAF_TEST(a bound on items counts and takes nothing else) {
   CAF_REQUIRE(open());
   auto topic = user_topic("ada");
