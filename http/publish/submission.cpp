@@ -91,7 +91,7 @@ status submit(request_context& c, std::vector<publication> xs, bool atomic,
   auto bytes = uint64_t{0};
   for (auto& x : xs) {
     bytes += x.content.data.size() + x.content.type.size() + x.content.id.size() + x.key.size()
-             + 256
+             + bytes_around_event
              + (x.content.mail ? x.content.mail->title.size() + x.content.mail->message.size() : 0);
     for (auto& topic : x.content.topics)
       bytes += 2 * topic.size(); // also on its route

@@ -11,6 +11,9 @@
 
 namespace tidings::http {
 
+/// What an event takes of `limits.publish-bytes` beside its texts.
+inline constexpr size_t bytes_around_event = 256;
+
 /// Hands publications to the actors on behalf of a request; `listener` hears of the outcome. Fails
 /// without having accepted anything: errc::shutting_down, errc::overloaded.
 status submit(request_context& c, std::vector<publication> xs, bool atomic,

@@ -9,10 +9,12 @@ from support import settings
 from support.broker import environment, run_tidings, temporary_folder
 from support.case import OwnBrokerTest
 from support.cluster import Cluster
+from support.disk import hanging_syncs
 from support.relay import BreakingRelay
 from support.waiting import eventually
 
 QUICK = {"topics.level": "written"}
+SMALL = {"limits.body-bytes": "512KiB", "limits.event-bytes": "64KiB", "limits.publish-bytes": "512KiB"}
 
 
 def content(event):
@@ -163,6 +165,37 @@ class Export(OwnBrokerTest):
         self.take(new.url)
         self.assertTrue([content(x) for x in self.export(new)] == exported)
         self.assertTrue([content(x) for x in self.export(new, "t:3")] == wanted)
+
+    def test_a_long_import_is_stored_and_answered_in_the_order_of_its_lines(self):
+        old = self.broker(options=QUICK)
+        self.publish(old, 6000, filler=1000)
+        exported = self.export(old)
+        lines = [json.dumps(x) for x in exported]
+        for at in range(5900, 0, -100):
+            lines[at:at] = ["nonsense"] * (9000 if at == 3000 else 1)  # also a group with nothing else
+        for limits in ({}, SMALL):
+            with self.subTest(limits):
+                new = self.broker(options=limits)
+                *refused, end = new.post("/import", "\n".join(lines), {"Content-Type": "application/x-ndjson"}, timeout=60).lines
+                self.assertEqual(end["summary"]["stored"], len(exported))
+                self.assertTrue([x["index"] for x in refused] == [i for i, x in enumerate(lines) if x == "nonsense"])
+                self.assertTrue([content(x) for x in self.export(new)] == [content(x) for x in exported])
+
+    def test_an_upload_of_small_events_does_not_overload_a_small_broker(self):
+        broker = self.broker(options=QUICK | SMALL)
+        self.publish(broker, 20000, filler=0)
+        self.assertEqual(len(self.export(broker)), 20000)
+
+    def test_each_line_is_answered_while_the_disk_hangs(self):
+        old, new = self.broker(options=QUICK), self.broker(options={"topics.level": "fsync", "limits.publish-timeout": "300ms"})
+        self.publish(old, 2000, filler=1000)
+        exported = self.export(old)
+        with hanging_syncs(new):
+            *refused, end = new.post("/import", "\n".join(map(json.dumps, exported)), {"Content-Type": "application/x-ndjson"}).lines
+        self.assertEqual([(x["index"], x["code"]) for x in refused], [(i, "indeterminate") for i in range(2000)])
+        self.assertEqual(end["summary"]["stored"], 0)
+        self.take(new.url)
+        self.assertTrue([content(x) for x in self.export(new)] == [content(x) for x in exported])
 
     def test_the_rules_of_the_new_broker_hold(self):
         old, new = self.broker(options=QUICK), self.broker(options={"topics.level": "none", "mailbox.items-max": "2"})

@@ -3,13 +3,13 @@
 import os
 import signal
 import socket
-import subprocess
 import threading
 import time
 
 from support import settings
 from support.broker import temporary_folder
 from support.case import OwnBrokerTest
+from support.disk import hanging_syncs
 from support.waiting import eventually
 
 
@@ -80,19 +80,11 @@ class ServiceManager(OwnBrokerTest):
         self.assertEqual(self.hear()["READY"], "1")
         for _ in range(5):
             self.assertEqual(self.hear(), {"WATCHDOG": "1"})
-        # From here on the disk does not answer.
-        calls = os.path.join(temporary_folder(), "calls")
-        disk = subprocess.Popen(["strace", "-f", "-qq", "-o", calls, "-p", str(broker.pid), "-e", "trace=fdatasync",
-                                 "-e", "inject=fdatasync:delay_enter=60000000"], stderr=subprocess.PIPE)
-        self.addCleanup(disk.stderr.close)
-        self.addCleanup(disk.wait)
-        self.addCleanup(disk.kill)
         publisher = threading.Thread(target=broker.post, args=("/topics/t", "x"), daemon=True)
-        eventually(lambda: all(f"TracerPid:\t{disk.pid}\n" in x for x in broker.of_each_thread("status")))
-        publisher.start()
-        eventually(lambda: self.hears_nothing(1), 20, "no word from a broker that hangs")
-        self.assertEqual(broker.get("/healthz").status, 200)
-        disk.kill()
+        with hanging_syncs(broker):
+            publisher.start()
+            eventually(lambda: self.hears_nothing(1), 20, "no word from a broker that hangs")
+            self.assertEqual(broker.get("/healthz").status, 200)
         self.assertEqual(self.hear(), {"WATCHDOG": "1"})
         publisher.join(20)
         self.assertEqual(broker.stop(), 0)

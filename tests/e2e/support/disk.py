@@ -1,5 +1,6 @@
 """Disks of a test's own: small ones, and one whose power can be cut. Needs root and loop devices."""
 
+import contextlib
 import fcntl
 import filecmp
 import os
@@ -121,3 +122,15 @@ class PowerDisk(Disk):
 
         eventually(same, 30, "nothing is written any more")
         return Disk(test, "ext4", path, "loop")
+
+
+@contextlib.contextmanager
+def hanging_syncs(broker):
+    """Meanwhile no sync of a running broker returns."""
+    words = ["strace", "-f", "-qq", "-o", os.devnull, "-p", str(broker.pid), "-e", "trace=fdatasync", "-e", "inject=fdatasync:delay_enter=60000000"]
+    with subprocess.Popen(words, stderr=subprocess.DEVNULL) as tracer:
+        try:
+            eventually(lambda: all(f"TracerPid:\t{tracer.pid}\n" in x for x in broker.of_each_thread("status")))
+            yield
+        finally:
+            tracer.kill()
