@@ -168,18 +168,16 @@ std::string event_id::to_string(bool is_member) const {
 }
 
 std::optional<event_id> event_id::parse(std::string_view text) {
-  if (!text.starts_with(event_prefix)) {
-    auto x = cursor::parse(text);
-    if (!x || x->components().size() != 1)
-      return std::nullopt;
-    return event_id{x->components().front().node, x->components().front().at};
-  }
-  if (text.size() > cursor::text_bytes_max)
+  static_assert(prefix.size() == event_prefix.size());
+  auto is_cursor = text.starts_with(prefix);
+  if (text.size() > cursor::text_bytes_max || !(is_cursor || text.starts_with(event_prefix)))
     return std::nullopt;
-  auto binary = from_base64url(text.substr(event_prefix.size()));
+  auto binary = from_base64url(text.substr(prefix.size()));
   if (!binary)
     return std::nullopt;
   std::string_view rest = *binary;
+  if (uint64_t nodes = 0; is_cursor && !(take_varint(rest, nodes) && nodes == 1))
+    return std::nullopt;
   event_id x;
   if (!take_node(rest, x.node) || !take_varint(rest, x.at.incarnation)
       || !take_varint(rest, x.at.sequence) || !rest.empty())

@@ -150,9 +150,16 @@ public:
   }
 
   int number(size_t width) noexcept {
+    if (rest_.size() < width) {
+      failed_ = true;
+      return 0;
+    }
     int x = 0;
-    for (size_t i = 0; i < width; ++i)
-      x = x * 10 + digit();
+    for (size_t i = 0; i < width; ++i) {
+      failed_ |= rest_[i] < '0' || rest_[i] > '9';
+      x = x * 10 + (rest_[i] - '0');
+    }
+    rest_.remove_prefix(width);
     return x;
   }
 
@@ -172,7 +179,9 @@ public:
     if (!rest_.starts_with('.'))
       return 0;
     rest_.remove_prefix(1);
-    auto length = std::min(rest_.find_first_not_of(digits), rest_.size());
+    size_t length = 0;
+    while (length < rest_.size() && rest_[length] >= '0' && rest_[length] <= '9')
+      ++length;
     if (length == 0 || length > 9) {
       failed_ = true;
       return 0;
@@ -189,15 +198,6 @@ public:
   }
 
 private:
-  int digit() noexcept {
-    failed_ = failed_ || rest_.empty() || rest_.front() < '0' || rest_.front() > '9';
-    if (failed_)
-      return 0;
-    auto x = rest_.front() - '0';
-    rest_.remove_prefix(1);
-    return x;
-  }
-
   std::string_view rest_;
   bool failed_ = false;
 };
@@ -209,7 +209,7 @@ void put_number(char* to, int64_t x, size_t width) noexcept {
 
 } // namespace
 
-std::optional<int64_t> parse_rfc3339(std::string_view text) noexcept {
+[[gnu::flatten]] std::optional<int64_t> parse_rfc3339(std::string_view text) noexcept {
   field_reader in{text};
   std::chrono::year year{in.number(4)};
   in.one_of("-");

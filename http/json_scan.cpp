@@ -26,19 +26,17 @@ bool is_blank(char c) noexcept {
   return c == ' ' || c == '\n' || c == '\r' || c == '\t';
 }
 
-/// The first quote, backslash or control character, eight bytes at a time.
+/// The first quote, backslash or control character, sixteen bytes at a time.
 const char* end_of_plain(const char* at, const char* end) noexcept {
-  constexpr uint64_t ones = 0x0101010101010101;
-  constexpr uint64_t highs = 0x8080808080808080;
-  auto has_zero = [](uint64_t x) { return (x - ones) & ~x & highs; };
-  while (end - at >= 8) {
-    uint64_t x;
+  using bytes [[gnu::vector_size(16)]] = uint8_t;
+  while (end - at >= 16) {
+    bytes x;
     std::memcpy(&x, at, sizeof x);
-    boost::endian::little_to_native_inplace(x);
-    auto control = (x - ones * 0x20) & ~x & highs;
-    if (auto hits = has_zero(x ^ (ones * '"')) | has_zero(x ^ (ones * '\\')) | control)
-      return at + std::countr_zero(hits) / 8; // those behind the first may be false
-    at += 8;
+    auto [low, high] =
+      std::bit_cast<std::array<uint64_t, 2>>((x == '"') | (x == '\\') | (x < 0x20));
+    if (auto hits = boost::endian::little_to_native(low != 0 ? low : high))
+      return at + (low != 0 ? 0 : 8) + std::countr_zero(hits) / 8;
+    at += 16;
   }
   while (at != end && *at != '"' && *at != '\\' && static_cast<uint8_t>(*at) >= 0x20)
     ++at;
@@ -392,8 +390,8 @@ private:
   const char* why_ = nullptr;
 };
 
-result<std::vector<json_item>> scan_items(std::string_view json, json_kind kind, size_t depth_max,
-                                          const char* expected) {
+[[gnu::flatten]] result<std::vector<json_item>> scan_items(std::string_view json, json_kind kind,
+                                                           size_t depth_max, const char* expected) {
   std::vector<json_item> items;
   items.reserve(8);
   scanner x{json, depth_max, &items};

@@ -317,8 +317,8 @@ result<publication> parse_object(std::string_view json, const limits_config& lim
   return envelope_reader{limits}.read(*members);
 }
 
-result<publication> parse_exported(std::string_view json, const limits_config& limits,
-                                   int64_t now_ms) {
+[[gnu::flatten]] result<publication> parse_exported(std::string_view json,
+                                                    const limits_config& limits, int64_t now_ms) {
   auto members = scan_object(json);
   if (!members)
     return members.error();
