@@ -21,12 +21,19 @@ constexpr int tables_per_merge = 24;
 /// From then on the database merges them with the rest. A reader opens each.
 constexpr int waiting_tables_max = 56;
 
+std::map<family, rocksdb::ColumnFamilyOptions> options_of_tuned(database& db) {
+  std::map<family, rocksdb::ColumnFamilyOptions> all;
+  for (auto of : {family::log, family::topic, family::key, family::mailbox})
+    all.emplace(of, db.raw().GetOptions(db.at(of)));
+  return all;
+}
+
 } // namespace
 
 bulk_load::bulk_load(database& db)
   : db_(db),
-    usual_(db.raw().GetOptions(db.at(family::log))),
-    buffer_bytes_(std::max<uint64_t>(usual_.write_buffer_size / 8, mebibyte)) {
+    usual_(options_of_tuned(db)),
+    buffer_bytes_(std::max<uint64_t>(usual_.at(family::log).write_buffer_size / 8, mebibyte)) {
   // nop
 }
 
@@ -57,8 +64,7 @@ void bulk_load::end_if_idle() {
 void bulk_load::tune(bool is_on) {
   is_on_ = is_on;
   auto waiting = std::clamp(db_.raw().GetDBOptions().max_open_files / 4, 4, waiting_tables_max);
-  for (auto of : {family::log, family::topic, family::key, family::mailbox}) {
-    auto x = usual_;
+  for (auto [of, x] : usual_) {
     if (is_on) {
       x.write_buffer_size = buffer_bytes_;
       x.max_write_buffer_number = 2;
@@ -82,8 +88,6 @@ void bulk_load::tune(bool is_on) {
 }
 
 void bulk_load::merge_new_tables() {
-  rocksdb::CompactionOptions options;
-  options.compression = usual_.compression;
   auto after = merged_;
   for (auto of : merged_indexes) {
     rocksdb::ColumnFamilyMetaData files;
@@ -97,6 +101,8 @@ void bulk_load::merge_new_tables() {
     }
     if (names.size() < 2 || db_.damage().any())
       continue;
+    rocksdb::CompactionOptions options;
+    options.compression = usual_.at(of).compression;
     // The database may have begun with them meanwhile, and will get to them in any case.
     if (auto done = db_.raw().CompactFiles(options, db_.at(of), names, 0); !done.ok())
       logger::debug("tables of an import are not merged err=\"{}\"", done.ToString());

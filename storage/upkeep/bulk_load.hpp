@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <future>
+#include <map>
 #include <mutex>
 
 namespace tidings::storage {
@@ -27,7 +28,7 @@ private:
   void merge_new_tables();
 
   database& db_;
-  const rocksdb::ColumnFamilyOptions usual_;
+  const std::map<family, rocksdb::ColumnFamilyOptions> usual_;
   const uint64_t buffer_bytes_;
   std::mutex mutex_;
   uint64_t bytes_ = 0; // since `end_if_idle`
