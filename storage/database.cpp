@@ -187,6 +187,7 @@ rocksdb::ColumnFamilyOptions family_options(const storage_config& settings,
   table.block_cache = cache;
   table.block_size = 16 * kibibyte;
   table.format_version = 5;
+  table.index_block_restart_interval = 16;    // smaller: that of each table is in memory
   table.cache_index_and_filter_blocks = true; // so that the cache bounds them too
   table.pin_l0_filter_and_index_blocks_in_cache = true;
   rocksdb::ColumnFamilyOptions x;

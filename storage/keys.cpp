@@ -187,7 +187,7 @@ std::optional<std::string_view> page_of_key(std::string_view key) noexcept {
   return key.substr(0, key.size() - 1);
 }
 
-void encode_key_page(std::string& out, const key_page& x) {
+[[gnu::flatten]] void encode_key_page(std::string& out, const key_page& x) {
   out.assign(1, static_cast<char>(key_page_version));
   int64_t expiry = 0;
   for (auto& [last, entry] : x)
@@ -214,9 +214,9 @@ std::optional<key_page> parse_key_page(std::string_view value) {
     auto last = in.u8();
     for (auto& number : row)
       number ^= in.varint();
-    if (!in.ok() || (!page.empty() && last <= page.rbegin()->first) || row.back() > UINT32_MAX)
+    if (!in.ok() || (!page.empty() && last <= page.back().first) || row.back() > UINT32_MAX)
       return std::nullopt;
-    page.emplace_hint(page.end(), last, from_row(row));
+    page.emplace_back(last, from_row(row));
   } while (!in.done());
   return page;
 }

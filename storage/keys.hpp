@@ -4,10 +4,11 @@
 #include "tidings/position.hpp"
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 namespace tidings::storage {
 
@@ -89,10 +90,10 @@ void encode_idempotency(std::string& out, const idempotency_entry& x);
 
 std::optional<idempotency_entry> parse_idempotency(std::string_view value) noexcept;
 
-/// The entries of keys that differ in their last character alone, by that character. Keys of
+/// The entries of keys that differ in their last character alone, sorted by that character. Keys of
 /// imported events are stored so: they come in their order, and what takes time is the number of
 /// entries.
-using key_page = std::map<uint8_t, idempotency_entry>;
+using key_page = std::vector<std::pair<uint8_t, idempotency_entry>>;
 
 /// The name of the page that a key belongs in; nullopt: it has an entry of its own.
 std::optional<std::string_view> page_of_key(std::string_view key) noexcept;

@@ -315,7 +315,7 @@ result<std::optional<key_entry>> rocksdb_event_store::find_key(std::string_view 
 }
 
 bool rocksdb_event_store::is_free(std::string_view first, std::string_view last) const {
-  key_walk walk{*impl_->store.db};
+  key_walk walk{*impl_->store.db, first, last};
   return !(walk.to_first_from(first) && walk.key() <= last) && !walk.has_failed();
 }
 
@@ -401,6 +401,8 @@ std::vector<event_id> rocksdb_event_store::erased() const {
 
 uint32_t rocksdb_event_store::erased_topics(const event& x, std::string_view key,
                                             int64_t time_ms) const {
+  if (impl_->store.db->erased().is_empty())
+    return 0;
   std::vector<std::string_view> topics{x.topics.begin(), x.topics.end()};
   return impl_->store.db->erased().judge({topics, key, {}, time_ms}).taken;
 }

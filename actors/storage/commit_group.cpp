@@ -7,6 +7,7 @@
 #include <map>
 #include <string_view>
 #include <unordered_map>
+#include <utility>
 
 namespace tidings {
 
@@ -22,10 +23,12 @@ bool commit_group::full() const noexcept {
 void commit_group::add(publish_ptr x, int64_t now_ms) {
   auto& items = x->items;
   requests_.push_back(x);
+  list_keys();
   for (auto& item : items)
     refuse_what_cannot_be(item);
   if (!x->atomic) {
     auto is_new = is_new_import(*x);
+    has_unlisted_keys_ = is_new && entries_.empty();
     for (auto& item : items)
       if (!item.outcome.refused && (is_new || check_key(item, now_ms)))
         enlist(item, now_ms);
@@ -87,20 +90,29 @@ void commit_group::leave_out_erased(publish_item& x) const {
   x.retention = std::move(retention);
 }
 
-/// Whether the store has none of these events of another broker: asked once for each of its nodes.
+/// Whether these events of another broker are in their order, so that none is a repeat of another,
+/// and the store has none of them. That is asked once for each of their nodes.
 bool commit_group::is_new_import(const publish_request& x) const {
   std::map<std::string_view, std::pair<std::string_view, std::string_view>> keys; // first and last
   for (auto& item : x.items) {
     if (!item.what.imported)
       return false;
     std::string_view key = item.what.key;
-    auto& [first, last] = keys.try_emplace(node_of_imported(key), key, key).first->second;
-    first = std::min(first, key);
-    last = std::max(last, key);
+    auto& last = keys.try_emplace(node_of_imported(key), key, "").first->second.second;
+    if (key <= last)
+      return false;
+    last = key;
   }
   return std::all_of(keys.begin(), keys.end(), [this](auto& node) {
     return store_.is_free(node.second.first, node.second.second);
   });
+}
+
+/// A new import is alone in its group as a rule, and then nobody looks for its keys.
+void commit_group::list_keys() {
+  if (std::exchange(has_unlisted_keys_, false))
+    for (size_t i = 0; i < entries_.size(); ++i)
+      keys_.emplace(copied_keys_.emplace_back(entries_[i].key), i);
 }
 
 /// @returns whether the item is to be stored: it has no key, or one that is new
@@ -155,7 +167,7 @@ failure commit_group::conflict() const {
 }
 
 void commit_group::enlist(publish_item& x, int64_t now_ms) {
-  if (!x.what.key.empty())
+  if (!x.what.key.empty() && !has_unlisted_keys_)
     // Two items of one request may carry the same new key.
     if (!keys_.emplace(x.what.key, entries_.size()).second) {
       check_key(x, now_ms);
@@ -172,7 +184,7 @@ void commit_group::enlist(publish_item& x, int64_t now_ms) {
     entry.content.time_ms = x.what.imported->time_ms;
   else if (auto expiry = entry.content.content.expires_at_ms)
     entry.ttl_ms = expiry - now_ms;
-  entry.key = x.what.key;
+  entry.key = has_unlisted_keys_ ? std::move(x.what.key) : x.what.key;
   entry.fingerprint = x.what.fingerprint;
   entry.retention = std::move(x.retention);
   entry.changes = std::move(x.changes);
@@ -180,6 +192,7 @@ void commit_group::enlist(publish_item& x, int64_t now_ms) {
 
 void commit_group::add(replica_work_ptr x, const config& cfg, int64_t now_ms) {
   now_ms_ = now_ms;
+  list_keys();
   auto entries = store_.admit(x->node, x->bodies);
   if (!entries) {
     refused_.push_back({x->ticket, entries.error().code == errc::storage_corrupt});
@@ -189,7 +202,7 @@ void commit_group::add(replica_work_ptr x, const config& cfg, int64_t now_ms) {
     auto& content = entry.content.content;
     bytes_ += entry.body.size();
     if (!entry.key.empty() && entry.content.time_ms + limits_.idempotency_window.count() > now_ms)
-      keys_.emplace(keys_of_others_.emplace_back(entry.key), entries_.size());
+      keys_.emplace(copied_keys_.emplace_back(entry.key), entries_.size());
     if (entry.is_gone) {
       entries_.push_back(std::move(entry));
       continue;
@@ -289,7 +302,8 @@ commit_group::outcome commit_group::commit() {
   entries_.clear();
   waiting_.clear();
   keys_.clear();
-  keys_of_others_.clear();
+  has_unlisted_keys_ = false;
+  copied_keys_.clear();
   bytes_ = 0;
   sync_ = false;
   return result;

@@ -77,6 +77,7 @@ private:
   void refuse_what_cannot_be(publish_item& x) const;
   void leave_out_erased(publish_item& x) const;
   bool is_new_import(const publish_request& x) const;
+  void list_keys();
   bool check_key(publish_item& x, int64_t now_ms);
   failure conflict() const;
   void enlist(publish_item& x, int64_t now_ms);
@@ -94,7 +95,8 @@ private:
   std::vector<log_entry> entries_;
   std::vector<waiting> waiting_;
   std::unordered_map<std::string_view, size_t> keys_; // of entries; in `requests_`, or:
-  std::deque<std::string> keys_of_others_;
+  std::deque<std::string> copied_keys_;
+  bool has_unlisted_keys_ = false;
   std::vector<replica_work_ptr> works_;
   int64_t now_ms_ = 0;
   std::vector<commit_report::refusal> refused_;

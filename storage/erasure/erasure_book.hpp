@@ -53,6 +53,10 @@ public:
 
   bool knows(const event_id& erasure) const;
 
+  bool is_empty() const noexcept {
+    return newest_ms_.load(std::memory_order_relaxed) == 0;
+  }
+
   verdict judge(const subject& x) const;
 
   /// Up to when a user has been erased; 0: not at all.

@@ -21,13 +21,12 @@ std::optional<resolved_cursor> resolve_imported(const database& db, const cursor
     auto key = key_of_imported({part.node, part.at});
     seen_up_to.emplace(node_of_imported(key), key);
   }
-  key_walk walk{db};
+  key_walk walk{db, imported_keys, imported_keys};
   std::optional<lsn> last_seen;
   lsn first_unseen{UINT64_MAX};
   auto is_known = false;
   std::string from{imported_keys};
-  for (size_t nodes = 0; walk.to_first_from(from) && walk.key().starts_with(imported_keys);
-       ++nodes) {
+  for (size_t nodes = 0; walk.to_first_from(from); ++nodes) {
     if (nodes == imported_nodes_max)
       return std::nullopt;
     std::string node{node_of_imported(walk.key())};
@@ -57,20 +56,29 @@ std::optional<resolved_cursor> resolve_imported(const database& db, const cursor
   return resolved_cursor{after, after < first_unseen ? gap_reason::imported : gap_reason::lost};
 }
 
+void import_order::begin() {
+  std::erase_if(greatest_, [](auto& node) { return !node.second.is_of_batch; });
+  for (auto& [node, x] : greatest_)
+    x.is_of_batch = false;
+}
+
 bool import_order::goes_on_with(std::string_view key) {
   auto node = node_of_imported(key);
   auto i = greatest_.find(node);
-  if (i == greatest_.end()) {
-    key_walk walk{db_};
-    auto behind_all = std::string{node} + '\xff';
-    auto has_any = walk.to_last_up_to(behind_all) && walk.key().starts_with(node);
-    std::string greatest{has_any ? walk.key() : node};
-    i = greatest_.emplace(node, walk.has_failed() ? behind_all : greatest).first;
-  }
-  auto goes_on = key > i->second;
+  if (i == greatest_.end() || (!i->second.is_of_batch && key <= i->second.key))
+    i = greatest_.insert_or_assign(std::string{node}, greatest_key{read_greatest(node)}).first;
+  i->second.is_of_batch = true;
+  auto goes_on = key > i->second.key;
   if (goes_on)
-    i->second = key;
+    i->second.key = key;
   return goes_on;
+}
+
+std::string import_order::read_greatest(std::string_view node) const {
+  key_walk walk{db_, node, node};
+  auto behind_all = std::string{node} + '\xff';
+  std::string greatest{walk.to_last_up_to(behind_all) ? walk.key() : node};
+  return walk.has_failed() ? behind_all : greatest;
 }
 
 } // namespace tidings::storage

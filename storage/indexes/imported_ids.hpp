@@ -29,16 +29,21 @@ public:
   }
 
   /// Begins a batch.
-  void begin() {
-    greatest_.clear();
-  }
+  void begin();
 
   /// Takes note of a key, and says whether it is behind all others of its node.
   bool goes_on_with(std::string_view key);
 
 private:
+  struct greatest_key {
+    std::string key;
+    bool is_of_batch = false; // else it may have been forgotten since
+  };
+
+  std::string read_greatest(std::string_view node) const;
+
   const database& db_;
-  std::map<std::string, std::string, std::less<>> greatest_; // key, of the nodes in the batch
+  std::map<std::string, greatest_key, std::less<>> greatest_; // by node
 };
 
 } // namespace tidings::storage

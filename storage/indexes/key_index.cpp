@@ -2,6 +2,8 @@
 
 #include "tidings/publication.hpp"
 
+#include <algorithm>
+
 namespace tidings::storage {
 
 namespace {
@@ -10,9 +12,24 @@ uint8_t place_in_page(std::string_view key) {
   return static_cast<uint8_t>(key.back());
 }
 
+/// Where a key is, or would be.
+auto seek_in(auto& page, std::string_view key) {
+  return std::ranges::lower_bound(page, place_in_page(key), {}, &key_page::value_type::first);
+}
+
 std::optional<idempotency_entry> entry_in(const key_page& page, std::string_view key) {
-  auto i = page.find(place_in_page(key));
-  return i == page.end() ? std::nullopt : std::optional{i->second};
+  auto i = seek_in(page, key);
+  return i == page.end() || i->first != place_in_page(key) ? std::nullopt
+                                                           : std::optional{i->second};
+}
+
+void put_in(key_page& page, std::string_view key, const idempotency_entry& x) {
+  page.reserve(16); // a key ends in a hexadecimal digit
+  auto i = seek_in(page, key);
+  if (i == page.end() || i->first != place_in_page(key))
+    page.emplace(i, place_in_page(key), x);
+  else
+    i->second = x;
 }
 
 } // namespace
@@ -33,8 +50,12 @@ result<std::optional<idempotency_entry>> read_key(const database& db, std::strin
 
 // -- key_walk
 
-key_walk::key_walk(const database& db) : stored_(db.raw().NewIterator({}, db.at(family::key))) {
-  // nop
+key_walk::key_walk(const database& db, std::string_view first, std::string_view last)
+  : begin_(page_of_key(first).value_or(first)), end_(std::string{last} + '\xff') {
+  rocksdb::ReadOptions options; // or it would walk over all that is deleted around them
+  options.iterate_lower_bound = &lower_;
+  options.iterate_upper_bound = &upper_;
+  stored_.reset(db.raw().NewIterator(options, db.at(family::key)));
 }
 
 bool key_walk::to_first_from(std::string_view x) {
@@ -111,7 +132,7 @@ status key_batch::put(std::string_view key, const idempotency_entry& x) {
   auto page = open(*name);
   if (!page)
     return page.error();
-  (*page)->keys.insert_or_assign(place_in_page(key), x);
+  put_in((*page)->keys, key, x);
   (*page)->is_changed = true;
   return std::nullopt;
 }
@@ -130,7 +151,7 @@ status key_batch::erase(std::string_view key, lsn of) {
     return std::nullopt;
   if (auto name = page_of_key(key)) {
     auto& page = pages_.find(*name)->second;
-    page.keys.erase(place_in_page(key));
+    page.keys.erase(seek_in(page.keys, key));
     page.is_changed = true;
   } else {
     singles_.insert_or_assign(std::string{key}, std::nullopt);

@@ -19,7 +19,8 @@ result<std::optional<idempotency_entry>> read_key(const database& db, std::strin
 /// Looks for keys by their order. Each move says whether it has found one.
 class key_walk {
 public:
-  explicit key_walk(const database& db);
+  /// Sees those from `first` up to all that begin with `last`, and the rest of their pages.
+  key_walk(const database& db, std::string_view first, std::string_view last);
 
   bool to_first_from(std::string_view x);
   bool to_first_behind(std::string_view x);
@@ -47,6 +48,10 @@ private:
   /// Whether `stored_` is at an entry, whose keys are `here_` then.
   bool unpack();
 
+  const std::string begin_;
+  const std::string end_;
+  const rocksdb::Slice lower_{begin_};
+  const rocksdb::Slice upper_{end_};
   std::unique_ptr<rocksdb::Iterator> stored_;
   keys here_;
   keys::const_iterator at_;

@@ -218,7 +218,7 @@ bool decode_old(std::string_view value, decoded_entry& out) noexcept {
 
 } // namespace
 
-void encode_place(std::string& out, const entry_place& x) {
+[[gnu::flatten]] void encode_place(std::string& out, const entry_place& x) {
   out.clear();
   char bytes[names_at];
   bytes[0] = static_cast<char>(entry_version);
@@ -238,7 +238,8 @@ void encode_place(std::string& out, const entry_place& x) {
   }
 }
 
-void append_body(std::string& out, record& x, const record_extras& extras, uint64_t previous) {
+[[gnu::flatten]] void append_body(std::string& out, record& x, const record_extras& extras,
+                                  uint64_t previous) {
   auto begin = out.size();
   record_head head;
   head.kind = x.content.kind;

@@ -89,6 +89,14 @@ CAF_TEST(ids are known for as long as keys) {
   CAF_CHECK_EQUAL(place({{7, {1, 1}}}), "unknown_cursor 4");
 }
 
+CAF_TEST(ids that are forgotten do not put an import out of order) {
+  take({{7, {1, 5}}});
+  clock.advance(settings.idempotency_window.count() + 1);
+  CAF_REQUIRE(!store->maintain(true));
+  take({{7, {1, 1}}, {7, {1, 2}}});
+  CAF_CHECK_EQUAL(place({{7, {1, 1}}}), "imported 4");
+}
+
 CAF_TEST(keys that share a page are each as if alone) {
   std::mt19937 random{18};
   std::map<std::string, uint64_t> model; // positions

@@ -171,6 +171,18 @@ struct fixture : mailbox_fixture {
     there.push_back(last + 1);
     CAF_CHECK_EQUAL(read({}).positions(), there);
   }
+
+  /// Of schema 3 and later.
+  void check_all() {
+    check(17);
+    check_items();
+    check_others();
+  }
+
+  void restore(const char* name) {
+    fs::copy(kept(name), directory(), fs::copy_options::recursive);
+    clock.advance(3 * minute_ms);
+  }
 };
 
 } // namespace
@@ -182,14 +194,11 @@ CAF_TEST(a new store is as expected) {
   // How the stored ones came to be: TIDINGS_TEST_KEEP_STORE=directory
   if (auto to = std::getenv("TIDINGS_TEST_KEEP_STORE"))
     fs::copy(directory(), to, fs::copy_options::recursive);
-  check(17);
-  check_items();
-  check_others();
+  check_all();
 }
 
 CAF_TEST(a store of schema 1 is read as it was written) {
-  fs::copy(kept("store-v1"), directory(), fs::copy_options::recursive);
-  clock.advance(3 * minute_ms);
+  restore("store-v1");
   check(7);
   // It is one of this schema now.
   send({"ada"});
@@ -200,8 +209,7 @@ CAF_TEST(a store of schema 1 is read as it was written) {
 }
 
 CAF_TEST(a migration that a crash cut short is repeated) {
-  fs::copy(kept("store-v1"), directory(), fs::copy_options::recursive);
-  clock.advance(3 * minute_ms);
+  restore("store-v1");
   CAF_REQUIRE(open());
   close();
   // The number is on disk in two places, one after the other.
@@ -214,26 +222,19 @@ CAF_TEST(a migration that a crash cut short is repeated) {
 }
 
 CAF_TEST(a store of schema 2 is read as it was written) {
-  fs::copy(kept("store-v2"), directory(), fs::copy_options::recursive);
-  clock.advance(3 * minute_ms);
+  restore("store-v2");
   check(14);
   check_items();
 }
 
 CAF_TEST(a store of schema 3 is read as it was written) {
-  fs::copy(kept("store-v3"), directory(), fs::copy_options::recursive);
-  clock.advance(3 * minute_ms);
-  check(17);
-  check_items();
-  check_others();
+  restore("store-v3");
+  check_all();
 }
 
 CAF_TEST(a store of schema 4 is read as it was written) {
-  fs::copy(kept("store-v4"), directory(), fs::copy_options::recursive);
-  clock.advance(3 * minute_ms);
-  check(17);
-  check_items();
-  check_others();
+  restore("store-v4");
+  check_all();
 }
 
 // Made by `tidings import` of the events 1 to 40 of one node, whose name is below.
@@ -254,11 +255,8 @@ CAF_TEST(imported ids of schema 4 stay known) {
 }
 
 CAF_TEST(a store of schema 5 is read as it was written) {
-  fs::copy(kept("store-v5"), directory(), fs::copy_options::recursive);
-  clock.advance(3 * minute_ms);
-  check(17);
-  check_items();
-  check_others();
+  restore("store-v5");
+  check_all();
   auto key = store->find_key(key_of_imported({7, {1, 2}}), clock.wall);
   CAF_REQUIRE(key && key->has_value());
   CAF_CHECK_EQUAL(to_integer((*key)->position), 15u);

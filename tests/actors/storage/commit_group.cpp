@@ -337,6 +337,24 @@ CAF_TEST(events of another broker are looked up only if some of them may be ther
   CAF_CHECK_EQUAL(store.records.size(), 100u);
 }
 
+CAF_TEST(an event that is imported twice in one group is stored once) {
+  using requests = std::vector<std::vector<uint64_t>>;
+  uint64_t node = 0;
+  for (auto& all : {requests{{1, 2, 2, 3}}, requests{{1, 2, 3, 1}}, requests{{1, 2}, {2, 3}},
+                    requests{{1}, {2, 3}, {1, 3}}}) {
+    ++node;
+    for (auto& numbers : all) {
+      std::vector<publish_item> items;
+      for (auto i : numbers)
+        items.emplace_back(item("a", "x", key_of_imported({node, {1, i}}), 0)).what.imported = {100,
+                                                                                                0};
+      group.add(request(std::move(items)), 0);
+    }
+    group.commit();
+    CAF_CHECK_EQUAL(store.records.size(), 3 * node);
+  }
+}
+
 CAF_TEST(a group is full by events or by bytes) {
   group.add(request({item("a", std::string(2000, 'x'))}), 0);
   CAF_CHECK(group.full());
