@@ -24,7 +24,6 @@ namespace {
 using positions = std::vector<uint64_t>;
 
 constexpr size_t users = 5;
-constexpr int64_t keep_read_ms = 30 * minute_ms;
 
 std::string user_name(uint64_t i) {
   return std::string{"u"} + static_cast<char>('0' + i);
@@ -49,6 +48,8 @@ public:
       return content.expires_at_ms != 0 && content.expires_at_ms <= now_ms;
     }
   };
+
+  int64_t keep_read_ms = 30 * minute_ms;
 
   topic_retention bound_of(const std::string& topic) const {
     if (auto changed = bounds_.find(topic); changed != bounds_.end())
@@ -78,6 +79,13 @@ public:
     entries_.push_back({x.content.content, now_ms, {}});
     for (auto& topic : x.content.content.topics)
       trim(topic, now_ms);
+  }
+
+  /// Whether a bound on items has been lowered and not yet applied.
+  bool has_backlog(int64_t now_ms) {
+    return std::ranges::any_of(bounds_, [&](auto& x) {
+      return x.second.items_max != 0 && items_of(x.first, now_ms).size() > x.second.items_max;
+    });
   }
 
   uint64_t last() const {
@@ -156,8 +164,16 @@ private:
     }
   }
 
-  /// What a user is done with, or went to everyone, is no item of the mailbox.
   void trim_items(const std::string& topic, uint64_t max, int64_t now_ms) {
+    if (!entries_.back().content.mail || entries_.back().names(everyone))
+      return; // a lowered bound waits for the next item, or for the sweep
+    auto live = items_of(topic, now_ms);
+    for (size_t i = 0; i + max < live.size(); ++i)
+      live[i]->released.insert(topic);
+  }
+
+  /// What a user is done with, or went to everyone, is no item of the mailbox.
+  std::vector<entry*> items_of(const std::string& topic, int64_t now_ms) {
     std::vector<entry*> live;
     auto user = std::string{*user_of_topic(topic)};
     for (size_t i = 0; i < entries_.size(); ++i) {
@@ -166,8 +182,7 @@ private:
           && state_of(user, i + 1).first != item_state::dismissed)
         live.push_back(&x);
     }
-    for (size_t i = 0; i + max < live.size(); ++i)
-      live[i]->released.insert(topic);
+    return live;
   }
 
   const std::string everyone{everyone_topic};
@@ -180,8 +195,14 @@ struct fixture : mailbox_fixture {
   std::mt19937_64 random;
   model expected;
 
-  explicit fixture(uint64_t seed) : random(seed) {
-    mailboxes.keep_read = milliseconds{keep_read_ms};
+  /// A read item past its time counts until a compaction meets it, which no model can foresee. So
+  /// either that time never comes, or the users with a bound on items read none of their own.
+  bool keeps_read;
+
+  explicit fixture(uint64_t seed) : random(seed), keeps_read(seed % 2 == 0) {
+    if (keeps_read)
+      expected.keep_read_ms = 100 * day_ms;
+    mailboxes.keep_read = milliseconds{expected.keep_read_ms};
     if (!open())
       throw std::runtime_error(error.detail);
   }
@@ -222,13 +243,14 @@ struct fixture : mailbox_fixture {
     std::vector<log_entry> batch(1 + random() % 5);
     for (auto& x : batch)
       x = random_entry();
-    if (random() % 4 == 0)
+    // A backlog goes as it was before the write, as if the sweep had come first.
+    if (random() % 4 == 0 && !expected.has_backlog(clock.wall))
       batch.insert(batch.begin(), random_change());
     append(std::move(batch));
   }
 
   void change_bound() {
-    const topic_retention bounds[] = {{}, {0, 0, 2}, {3, 0}, {0, 0, 4}, {0, 150}};
+    const topic_retention bounds[] = {{}, {0, 0, 2}, {3, 0}, {0, 0, 4}, {0, 150}, {0, 0, 12}};
     expected.rebind(user_topic(user_name(2 + random() % 2)), bounds[random() % std::size(bounds)]);
   }
 
@@ -239,6 +261,9 @@ struct fixture : mailbox_fixture {
       if (random() % 4 == 0) {
         auto state = static_cast<uint64_t>(x.state);
         x.state = static_cast<item_state>(state + 1 + random() % (item_state_count - 1 - state));
+        if (!keeps_read && x.state == item_state::read && !x.shared
+            && (user == "u2" || user == "u3"))
+          continue;
         x.changed_ms = clock.wall;
         raised.push_back(x);
       }
@@ -262,7 +287,7 @@ struct fixture : mailbox_fixture {
     CAF_CHECK_EQUAL(seen.positions(), shown);
     // The index of topics may sum up what has been evicted.
     for (auto x : seen.missing_positions())
-      CAF_CHECK(std::binary_search(missing.begin(), missing.end(), x));
+      CAF_REQUIRE(std::binary_search(missing.begin(), missing.end(), x));
   }
 
   void run() {
@@ -298,7 +323,7 @@ struct fixture : mailbox_fixture {
 CAF_TEST(mailboxes agree with the model after any history) {
   // More of them: TIDINGS_TEST_SEEDS=1000
   auto wanted = std::getenv("TIDINGS_TEST_SEEDS");
-  auto seeds = wanted ? std::strtoull(wanted, nullptr, 10) : 4;
+  auto seeds = wanted ? std::strtoull(wanted, nullptr, 10) : 8;
   for (uint64_t seed = 1; seed <= seeds; ++seed) {
     CAF_MESSAGE("seed " << seed);
     fixture{seed}.run();
