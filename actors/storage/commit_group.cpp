@@ -23,12 +23,14 @@ bool commit_group::full() const noexcept {
 void commit_group::add(publish_ptr x, int64_t now_ms) {
   auto& items = x->items;
   requests_.push_back(x);
-  list_keys();
+  auto is_new = !x->atomic && is_new_import(*x);
+  if (!is_new)
+    list_keys();
+  else if (entries_.empty())
+    has_unlisted_keys_ = true;
   for (auto& item : items)
     refuse_what_cannot_be(item);
   if (!x->atomic) {
-    auto is_new = is_new_import(*x);
-    has_unlisted_keys_ = is_new && entries_.empty();
     for (auto& item : items)
       if (!item.outcome.refused && (is_new || check_key(item, now_ms)))
         enlist(item, now_ms);
@@ -90,9 +92,9 @@ void commit_group::leave_out_erased(publish_item& x) const {
   x.retention = std::move(retention);
 }
 
-/// Whether these events of another broker are in their order, so that none is a repeat of another,
-/// and the store has none of them. That is asked once for each of their nodes.
-bool commit_group::is_new_import(const publish_request& x) const {
+/// Whether these events of another broker go on in their order, so that none is a repeat within the
+/// group, and the store has none of them. That is asked once for each of their nodes.
+bool commit_group::is_new_import(const publish_request& x) {
   std::map<std::string_view, std::pair<std::string_view, std::string_view>> keys; // first and last
   for (auto& item : x.items) {
     if (!item.what.imported)
@@ -104,11 +106,13 @@ bool commit_group::is_new_import(const publish_request& x) const {
     last = key;
   }
   return std::all_of(keys.begin(), keys.end(), [this](auto& node) {
-    return store_.is_free(node.second.first, node.second.second);
+    auto [first, last] = node.second;
+    auto before = std::exchange(imported_up_to_[std::string{node.first}], last);
+    return before < first && store_.is_free(first, last);
   });
 }
 
-/// A new import is alone in its group as a rule, and then nobody looks for its keys.
+/// As long as a group holds nothing but new imports, nobody looks for its keys.
 void commit_group::list_keys() {
   if (std::exchange(has_unlisted_keys_, false))
     for (size_t i = 0; i < entries_.size(); ++i)
@@ -304,6 +308,7 @@ commit_group::outcome commit_group::commit() {
   keys_.clear();
   has_unlisted_keys_ = false;
   copied_keys_.clear();
+  imported_up_to_.clear();
   bytes_ = 0;
   sync_ = false;
   return result;

@@ -76,7 +76,7 @@ private:
 
   void refuse_what_cannot_be(publish_item& x) const;
   void leave_out_erased(publish_item& x) const;
-  bool is_new_import(const publish_request& x) const;
+  bool is_new_import(const publish_request& x);
   void list_keys();
   bool check_key(publish_item& x, int64_t now_ms);
   failure conflict() const;
@@ -97,6 +97,7 @@ private:
   std::unordered_map<std::string_view, size_t> keys_; // of entries; in `requests_`, or:
   std::deque<std::string> copied_keys_;
   bool has_unlisted_keys_ = false;
+  std::unordered_map<std::string, std::string> imported_up_to_; // the last of these, by node
   std::vector<replica_work_ptr> works_;
   int64_t now_ms_ = 0;
   std::vector<commit_report::refusal> refused_;
