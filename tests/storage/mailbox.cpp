@@ -118,7 +118,7 @@ CAF_TEST(a mailbox that was only counted keeps its bound in batches of any size)
       std::vector<log_entry> entries(batch, item);
       CAF_REQUIRE(!store->append(entries, false));
       auto held = list(user);
-      CAF_REQUIRE_EQUAL(held.size(), std::min<size_t>(sent, 8));
+      CAF_REQUIRE_EQUAL(held.size(), sent < 8 ? sent : 8);
       CAF_CHECK_EQUAL(to_integer(held.front().item), to_integer(store->last()) + 1 - held.size());
     }
   }
