@@ -1,5 +1,7 @@
 #include "tidings/publication.hpp"
 
+#include "tidings/text.hpp"
+
 #include <algorithm>
 #include <array>
 #include <bit>
@@ -8,27 +10,21 @@ namespace tidings {
 
 namespace {
 
-constexpr int digits_max = 16;
-
-char* put_digits(char* to, uint64_t x, int count) {
-  for (auto i = count; i-- != 0; x >>= 4)
-    to[i] = "0123456789abcdef"[x & 15];
-  return to + count;
-}
+constexpr size_t digits_max = 16;
 
 /// Behind the number of its digits, so that texts sort like the numbers.
 char* put_sortable(char* to, uint64_t x) {
-  auto count = digits_max - std::countl_zero(x | 1) / 4;
+  auto count = digits_max - static_cast<size_t>(std::countl_zero(x | 1)) / 4;
   *to = static_cast<char>('a' + count);
-  return put_digits(to + 1, x, count);
+  return put_hex(to + 1, x, count);
 }
 
 } // namespace
 
 std::string key_of_imported(const event_id& id) {
-  std::array<char, imported_keys.size() + size_t{3} * (1 + digits_max)> key{};
+  std::array<char, imported_keys.size() + 3 * (1 + digits_max)> key{};
   auto end = std::copy(imported_keys.begin(), imported_keys.end(), key.data());
-  end = put_digits(end, id.node, digits_max);
+  end = put_hex(end, id.node, digits_max);
   end = put_sortable(put_sortable(end, id.at.incarnation), id.at.sequence);
   return {key.data(), end};
 }

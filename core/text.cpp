@@ -297,9 +297,14 @@ std::string to_hex(std::string_view bytes) {
 
 std::string to_hex(uint64_t x) {
   std::string text(16, '0');
-  for (auto i = text.rbegin(); i != text.rend(); ++i, x >>= 4)
-    *i = hex_digits[x & 15];
+  put_hex(text.data(), x, text.size());
   return text;
+}
+
+char* put_hex(char* to, uint64_t x, size_t digits) noexcept {
+  for (auto i = digits; i-- != 0; x >>= 4)
+    to[i] = hex_digits[x & 15];
+  return to + digits;
 }
 
 std::optional<std::string> from_hex(std::string_view text) {

@@ -23,7 +23,7 @@ bool commit_group::full() const noexcept {
 void commit_group::add(publish_ptr x, int64_t now_ms) {
   auto& items = x->items;
   requests_.push_back(x);
-  auto is_new = !x->atomic && is_new_import(*x);
+  auto is_new = !x->atomic && follow_import(*x);
   if (!is_new)
     list_keys();
   else if (entries_.empty())
@@ -94,7 +94,7 @@ void commit_group::leave_out_erased(publish_item& x) const {
 
 /// Whether these events of another broker go on in their order, so that none is a repeat within the
 /// group, and the store has none of them. That is asked once for each of their nodes.
-bool commit_group::is_new_import(const publish_request& x) {
+bool commit_group::follow_import(const publish_request& x) {
   std::map<std::string_view, std::pair<std::string_view, std::string_view>> keys; // first and last
   for (auto& item : x.items) {
     if (!item.what.imported)

@@ -76,7 +76,7 @@ private:
 
   void refuse_what_cannot_be(publish_item& x) const;
   void leave_out_erased(publish_item& x) const;
-  bool is_new_import(const publish_request& x);
+  bool follow_import(const publish_request& x);
   void list_keys();
   bool check_key(publish_item& x, int64_t now_ms);
   failure conflict() const;

@@ -67,6 +67,9 @@ std::string to_hex(std::string_view bytes);
 /// Sixteen lower-case hexadecimal digits.
 std::string to_hex(uint64_t x);
 
+/// Writes the last of these digits, and returns their end.
+char* put_hex(char* to, uint64_t x, size_t digits) noexcept;
+
 /// Digits in any case, two for each byte. nullopt otherwise.
 std::optional<std::string> from_hex(std::string_view text);
 

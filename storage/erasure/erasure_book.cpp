@@ -118,11 +118,10 @@ bool erasure_book::covers(const bound& x, const subject& what) {
 
 erasure_book::verdict erasure_book::judge(const subject& x) const {
   verdict found;
-  auto newest_ms = newest_ms_.load(std::memory_order_relaxed);
-  if (newest_ms == 0)
+  if (is_empty())
     return found;
   std::shared_lock guard{mutex_};
-  if (x.time_ms >= newest_ms && !before_.covers(x.id.node, x.id.at))
+  if (x.time_ms >= newest_ms_ && !before_.covers(x.id.node, x.id.at))
     return found;
   auto is_covered = [&](const std::string& hash) {
     auto i = names_.find(hash);
