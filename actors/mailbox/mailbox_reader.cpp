@@ -1,6 +1,7 @@
 #include "actors/mailbox/mailbox_reader.hpp"
 
 #include "actors/mailbox/mailbox_decision.hpp"
+#include "actors/views/event_search.hpp"
 #include "tidings/batch.hpp"
 #include "tidings/cursor.hpp"
 #include "tidings/sse.hpp"
@@ -112,12 +113,7 @@ void append_counts(std::string& out, const mailbox_counts& x) {
 
 std::optional<lsn> mailbox_reader::position_of(const std::string& id, int64_t now_ms) const {
   auto parsed = event_id::parse(id);
-  if (!parsed)
-    return std::nullopt;
-  if (auto found = store_.find(*parsed))
-    return found;
-  auto imported = store_.find_key(key_of_imported(*parsed), now_ms);
-  return imported && *imported ? std::optional{(*imported)->position} : std::nullopt;
+  return parsed ? place_of_event(store_, *parsed, now_ms) : std::nullopt;
 }
 
 result<mailbox_page> mailbox_reader::read_page(const mailbox_query& x, int64_t now_ms) const {

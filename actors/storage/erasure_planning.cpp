@@ -19,7 +19,7 @@ result<erasure_plan> plan_erasure(const event_store& store, const erasure_order&
     plan.topics = std::move(found.topics);
     place = found.position;
     if (place == lsn{} && id) // an item that its users have dismissed is shown to nobody
-      place = store.find(*id).value_or(lsn{});
+      place = place_of_event(store, *id, now_ms).value_or(lsn{});
     if (place == lsn{})
       return failure{errc::not_found, "there is no such event"};
   } else if (x.what == erasure_kind::topic) {

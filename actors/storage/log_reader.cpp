@@ -1,6 +1,7 @@
 #include "actors/storage/log_reader.hpp"
 
 #include "actors/connection/stream_profile.hpp"
+#include "actors/views/event_search.hpp"
 #include "tidings/chunk_coding.hpp"
 #include "tidings/retirement.hpp"
 
@@ -204,8 +205,8 @@ log_reader::log_reader(const event_store& store) : store_(store) {
   // nop
 }
 
-result<log_reader::origin_of_read> log_reader::locate(const start_point& x,
-                                                      const subscription& who) const {
+result<log_reader::origin_of_read> log_reader::locate(const start_point& x, const subscription& who,
+                                                      int64_t now_ms) const {
   origin_of_read found;
   if (auto known = std::get_if<lsn>(&x)) {
     found.after = *known;
@@ -219,17 +220,8 @@ result<log_reader::origin_of_read> log_reader::locate(const start_point& x,
   } else if (auto id = std::get_if<from_cursor>(&x)) {
     found.quiet = false;
     auto parsed = cursor::parse(id->text);
-    // The id of an event is the place behind it, too, in the order of this node.
-    if (auto event = parsed ? std::nullopt : event_id::parse(id->text))
-      if (auto place = store_.find(*event)) {
-        found.after = *place;
-        return found;
-      }
-    if (!parsed) {
-      found.after = store_.last();
-      found.gap = gap_reason::unknown_cursor;
-      return found;
-    }
+    if (!parsed)
+      return behind_event(id->text, now_ms);
     auto resolved = store_.resolve(*parsed, who);
     if (!resolved)
       return resolved.error();
@@ -244,10 +236,33 @@ result<log_reader::origin_of_read> log_reader::locate(const start_point& x,
   return found;
 }
 
+log_reader::origin_of_read log_reader::behind_event(const std::string& text, int64_t now_ms) const {
+  origin_of_read found;
+  found.quiet = false;
+  auto event = event_id::parse(text);
+  if (auto place = event ? store_.find(*event) : std::nullopt) {
+    found.after = *place;
+    return found;
+  }
+  if (auto place = event ? place_of_event(store_, *event, now_ms) : std::nullopt) {
+    // Where the import has not kept their order, the events of its node have no cursor.
+    auto ordered = store_.resolve(cursor{event->node, event->at}, subscription{});
+    if (ordered && ordered->gap != gap_reason::unknown_cursor) {
+      found.after = *place;
+      found.gap = gap_reason::imported;
+      found.from = text;
+      return found;
+    }
+  }
+  found.after = store_.last();
+  found.gap = gap_reason::unknown_cursor;
+  return found;
+}
+
 result<replay_chunk> log_reader::replay(const replay_request& x, int64_t now_ms) const {
   replay_chunk chunk;
   auto first = !std::holds_alternative<lsn>(x.start);
-  auto start = locate(x.start, *x.who);
+  auto start = locate(x.start, *x.who, now_ms);
   if (!start)
     return start.error();
   if (!first)
@@ -291,7 +306,7 @@ result<replay_chunk> log_reader::replay(const replay_request& x, int64_t now_ms)
 
 result<page> log_reader::read_page(const page_request& x, int64_t now_ms) const {
   page answer;
-  auto since = locate(x.since, *x.who);
+  auto since = locate(x.since, *x.who, now_ms);
   if (!since)
     return since.error();
   if (x.goes_on) {
@@ -307,7 +322,7 @@ result<page> log_reader::read_page(const page_request& x, int64_t now_ms) const 
   what.hide_dismissed_of = x.mailbox_of;
   what.now_ms = now_ms;
   if (x.until) {
-    auto until = locate(*x.until, *x.who);
+    auto until = locate(*x.until, *x.who, now_ms);
     if (!until)
       return until.error();
     what.until = std::min(what.until, until->after);

@@ -28,7 +28,11 @@ private:
       true; ///< the reader named no id: what is missing before the first event is no loss
   };
 
-  result<origin_of_read> locate(const start_point& x, const subscription& who) const;
+  result<origin_of_read> locate(const start_point& x, const subscription& who,
+                                int64_t now_ms) const;
+
+  /// The id of an event is the place behind it, too, in the order of this node.
+  origin_of_read behind_event(const std::string& text, int64_t now_ms) const;
 
   const event_store& store_;
 };

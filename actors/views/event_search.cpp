@@ -1,6 +1,7 @@
 #include "actors/views/event_search.hpp"
 
 #include "tidings/cursor.hpp"
+#include "tidings/publication.hpp"
 
 #include <algorithm>
 
@@ -8,9 +9,9 @@ namespace tidings {
 
 namespace {
 
-std::optional<lsn> place_of_id(const event_store& store, std::string_view id) {
+std::optional<lsn> place_of_id(const event_store& store, std::string_view id, int64_t now_ms) {
   if (auto event = event_id::parse(id))
-    return store.find(*event);
+    return place_of_event(store, *event, now_ms);
   auto at = cursor::parse(id);
   if (!at)
     return std::nullopt;
@@ -43,8 +44,15 @@ public:
 
 } // namespace
 
+std::optional<lsn> place_of_event(const event_store& store, const event_id& id, int64_t now_ms) {
+  if (auto found = store.find(id))
+    return found;
+  auto imported = store.find_key(key_of_imported(id), now_ms);
+  return imported && *imported ? std::optional{(*imported)->position} : std::nullopt;
+}
+
 event_trace find_event(const event_store& store, std::string_view id, int64_t now_ms) {
-  auto place = place_of_id(store, id);
+  auto place = place_of_id(store, id, now_ms);
   auto name = place ? store.id_at(*place) : std::nullopt;
   if (!name)
     return {};

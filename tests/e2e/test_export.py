@@ -129,6 +129,32 @@ class Export(OwnBrokerTest):
         for node in new:
             for count, place in enumerate(places, 1):
                 self.goes_on(node, place, said[count:])
+                self.goes_on(node, events[count - 1]["id"], said[count:])
+
+    def test_the_id_of_an_event_is_no_place_if_they_came_out_of_order(self):
+        old = Cluster(self).start()
+        for number in range(3):
+            old.nodes[0].post("/topics/t", str(number))
+        events = self.export(old.nodes[0])
+        old.stop()
+        with open(self.path, "w") as file:
+            file.writelines(json.dumps(x) + "\n" for x in reversed(events))
+        new = self.broker(options=QUICK)
+        self.take(new.url)
+        for event in events:
+            page = new.page(f"/topics/t?since={event['id']}")
+            self.assertEqual((page["gap"]["reason"], page["events"]), ("unknown_cursor", []))
+
+    def test_an_event_is_asked_about_and_erased_by_the_id_that_it_had(self):
+        old, new = self.broker(options=QUICK), self.broker(options=QUICK)
+        ids = [old.post("/topics/t", x).json["id"] for x in ("stays", "goes")]
+        self.export(old)
+        self.take(new.url)
+        here = new.log_events()[1]["id"]
+        why = new.get(f"/events/{ids[1]}/why?of=42")
+        self.assertEqual((why.status, why.json), (200, new.get(f"/events/{here}/why?of=42").json))
+        self.assertEqual(new.request("DELETE", f"/events/{ids[1]}").status, 202)
+        self.assertEqual([x["data"] for x in new.log_events()], ["stays"])
 
     def test_a_repeat_stores_nothing_twice(self):
         old, new = self.broker(options=QUICK), self.broker(options=QUICK)
