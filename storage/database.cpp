@@ -7,6 +7,7 @@
 #include "storage/upkeep/due_collector.hpp"
 #include "storage/upkeep/quota.hpp"
 #include "storage/upkeep/space_guard.hpp"
+#include "storage/write_batch.hpp"
 #include "storage/write_buffer.hpp"
 #include "tidings/descriptors.hpp"
 #include "tidings/units.hpp"
@@ -56,25 +57,6 @@ public:
     std::vsnprintf(text.data(), text.size(), format, arguments);
     logger::log(matters ? logger::level::warn : logger::level::debug, "rocksdb: {}", text.data());
   }
-};
-
-/// The part of a key of the topic index that all entries of a topic share.
-class topic_prefix : public rocksdb::SliceTransform {
-public:
-  const char* Name() const override {
-    return "tidings.topic";
-  }
-
-  rocksdb::Slice Transform(const rocksdb::Slice& key) const override {
-    return {key.data(), key.size() - position_bytes};
-  }
-
-  bool InDomain(const rocksdb::Slice& key) const override {
-    return key.size() > position_bytes;
-  }
-
-private:
-  static constexpr size_t position_bytes = 8;
 };
 
 /// Nothing here deletes ranges. Iterators that look for such deletions pass over a whole file in
@@ -166,6 +148,7 @@ rocksdb::DBOptions database_options(const storage_config& settings, bool create)
 
   // -- memory and threads --
   x.db_write_buffer_size = settings.write_buffer_bytes;
+  x.writable_file_max_buffer_size = 256 * kibibyte;
   x.max_background_jobs = 2;
   x.enable_pipelined_write = false; // there is one writer
   x.allow_concurrent_memtable_write = false;
@@ -259,16 +242,16 @@ result<std::unique_ptr<database>> database::open(const storage_config& settings,
   auto log = plain;
   log.compaction_filter_factory = make_log_filter(expiry);
   log.table_properties_collector_factories = {make_due_collector(log_due(expiry->gap_memory_ms))};
-  auto topic = plain;
+  auto sorted = plain; // by write_batch. One hint for all keys: one per topic takes 500 bytes each
+  sorted.memtable_insert_with_hint_prefix_extractor.reset(rocksdb::NewFixedPrefixTransform(0));
+  auto topic = sorted;
   topic.compaction_filter_factory = make_topic_filter(expiry);
   topic.table_properties_collector_factories = {
     make_due_collector(topic_due(expiry->gap_memory_ms))};
-  // Entries of a topic come in ascending order: the place of the one before is where to look first.
-  topic.memtable_insert_with_hint_prefix_extractor = std::make_shared<topic_prefix>();
   auto key = with_bloom_filter(plain, cache);
   key.compaction_filter_factory = make_key_filter(expiry);
   key.table_properties_collector_factories = {make_due_collector(key_due())};
-  auto mailbox = plain;
+  auto mailbox = sorted;
   mailbox.compaction_filter_factory = make_mailbox_filter(expiry);
   mailbox.table_properties_collector_factories = {
     make_due_collector(mailbox_due(expiry->keep_read_ms))};
@@ -318,7 +301,8 @@ database::~database() {
   db_->Close();
 }
 
-status database::write(rocksdb::WriteBatch& batch, bool sync) {
+status database::write(write_batch& changes, bool sync) {
+  auto& batch = changes.finish();
   std::lock_guard guard{mutex_};
   if (has_failed_)
     return failure{errc::storage_unavailable, why_};
@@ -404,8 +388,8 @@ result<std::optional<uint64_t>> database::get_number(std::string_view name) cons
 }
 
 status database::put_number(std::string_view name, uint64_t x) {
-  rocksdb::WriteBatch batch;
-  batch.Put(at(family::meta), slice(name), encode_number(x));
+  write_batch batch{*this};
+  batch.put(family::meta, name, encode_number(x));
   return write(batch, true);
 }
 

@@ -8,7 +8,6 @@
 #include "tidings/result.hpp"
 
 #include <rocksdb/db.h>
-#include <rocksdb/write_batch.h>
 
 #include <atomic>
 #include <cstdint>
@@ -20,6 +19,8 @@
 #include <vector>
 
 namespace tidings::storage {
+
+class write_batch;
 
 /// The column families, in the order in which they are opened.
 enum class family : uint8_t { log, topic, origin, key, mailbox, meta };
@@ -78,7 +79,7 @@ public:
   }
 
   /// Thread-safe; one write at a time.
-  status write(rocksdb::WriteBatch& batch, bool sync);
+  status write(write_batch& changes, bool sync);
 
   /// How many bytes that has been.
   uint64_t written_bytes() const noexcept {

@@ -3,6 +3,7 @@
 #include "logging/logger.hpp"
 #include "storage/keys.hpp"
 #include "storage/rocksdb_failure.hpp"
+#include "storage/write_batch.hpp"
 
 #include <chrono>
 #include <memory>
@@ -105,8 +106,8 @@ status erasure_sweep::erase_floor() {
     return std::nullopt;
   std::string key;
   encode_topic_key(key, name_, lsn{});
-  rocksdb::WriteBatch batch;
-  batch.Delete(db_.at(family::topic), key);
+  write_batch batch{db_};
+  batch.erase(family::topic, key);
   return db_.write(batch, false);
 }
 
@@ -115,7 +116,7 @@ status erasure_sweep::step_through_mailbox() {
   auto erased_ms = db_.erased().user_erased_ms(name_);
   if (erased_ms == 0 || !names_.contains(hash_of_topic(user_topic(name_))))
     return next_name(family::mailbox);
-  rocksdb::WriteBatch batch;
+  write_batch batch{db_};
   std::string key;
   encode_mailbox_key(key, name_, next(reached_));
   std::unique_ptr<rocksdb::Iterator> at{db_.raw().NewIterator({}, db_.at(family::mailbox))};
@@ -127,13 +128,13 @@ status erasure_sweep::step_through_mailbox() {
     reached_ = where->item;
     auto entry = parse_mailbox_entry(where->item, view(at->value()));
     if (entry && entry->shared && entry->changed_ms <= erased_ms)
-      batch.Delete(db_.at(family::mailbox), at->key());
+      batch.erase(family::mailbox, view(at->key()));
   }
   if (auto failed = note_end(at->status()))
     return failed;
   if (looked_at == 0)
     return next_name(family::mailbox);
-  return batch.Count() == 0 ? std::nullopt : db_.write(batch, false);
+  return batch.empty() ? std::nullopt : db_.write(batch, false);
 }
 
 status erasure_sweep::next_name(family of) {

@@ -5,6 +5,7 @@
 #include "storage/log/entry_presenter.hpp"
 #include "storage/log/record_codec.hpp"
 #include "storage/meta_names.hpp"
+#include "storage/write_batch.hpp"
 
 #include <memory>
 #include <vector>
@@ -43,18 +44,18 @@ status load_erasures(database& db, const origin_heads& heads, int64_t past_ms) {
   if (auto failed = load_records(db, heads, past_ms))
     return failed;
   std::vector<event_id> clean;
-  rocksdb::WriteBatch forgotten;
+  write_batch forgotten{db};
   std::unique_ptr<rocksdb::Iterator> at{db.raw().NewIterator({}, db.at(family::meta))};
   for (at->Seek(slice(meta::clean)); at->Valid() && at->key().starts_with(slice(meta::clean));
        at->Next())
     if (auto id = parse_named(meta::clean, view(at->key())); id && db.erased().knows(*id))
       clean.push_back(*id);
     else
-      forgotten.Delete(db.at(family::meta), at->key());
+      forgotten.erase(family::meta, view(at->key()));
   if (auto failed = db.walked(at->status()))
     return failed;
   db.erased().set_clean(clean);
-  return forgotten.Count() == 0 ? std::nullopt : db.write(forgotten, false);
+  return forgotten.empty() ? std::nullopt : db.write(forgotten, false);
 }
 
 } // namespace tidings::storage

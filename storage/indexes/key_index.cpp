@@ -164,18 +164,18 @@ void key_batch::finish() {
   for (auto& [key, x] : singles_)
     if (x) {
       encode_idempotency(value, *x);
-      to_.Put(db_.at(family::key), key, value);
+      to_.put(family::key, key, value);
     } else {
-      to_.Delete(db_.at(family::key), key);
+      to_.erase(family::key, key);
     }
   for (auto& [name, page] : pages_) {
     if (!page.is_changed)
       continue;
     if (page.keys.empty()) {
-      to_.Delete(db_.at(family::key), name);
+      to_.erase(family::key, name);
     } else {
       encode_key_page(value, page.keys);
-      to_.Put(db_.at(family::key), name, value);
+      to_.put(family::key, name, value);
     }
   }
   begin();
@@ -197,12 +197,12 @@ result<key_batch::open_page*> key_batch::open(std::string_view name) {
 
 status gather_key_pages(database& db) {
   constexpr uint32_t keys_per_write = 4096;
-  rocksdb::WriteBatch batch;
+  write_batch batch{db};
   key_batch keys{db, batch};
   auto write = [&] {
     keys.finish();
-    auto failed = batch.Count() == 0 ? std::nullopt : db.write(batch, false);
-    batch.Clear();
+    auto failed = batch.empty() ? std::nullopt : db.write(batch, false);
+    batch.clear();
     return failed;
   };
   std::unique_ptr<rocksdb::Iterator> at{db.raw().NewIterator({}, db.at(family::key))};
@@ -211,9 +211,9 @@ status gather_key_pages(database& db) {
     auto x = parse_idempotency(view(at->value()));
     if (!x || !page_of_key(view(at->key())))
       continue;
-    batch.Delete(db.at(family::key), at->key());
+    batch.erase(family::key, view(at->key()));
     auto failed = keys.put(view(at->key()), *x);
-    if (!failed && batch.Count() == keys_per_write)
+    if (!failed && batch.size() == keys_per_write)
       failed = write();
     if (failed)
       return failed;

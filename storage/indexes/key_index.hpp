@@ -2,6 +2,7 @@
 
 #include "storage/database.hpp"
 #include "storage/keys.hpp"
+#include "storage/write_batch.hpp"
 
 #include <map>
 #include <memory>
@@ -61,7 +62,7 @@ private:
 /// The changes that one write makes to keys.
 class key_batch {
 public:
-  key_batch(const database& db, rocksdb::WriteBatch& to) : db_(db), to_(to) {
+  key_batch(const database& db, write_batch& to) : db_(db), to_(to) {
     // nop
   }
 
@@ -91,7 +92,7 @@ private:
   result<open_page*> open(std::string_view name);
 
   const database& db_;
-  rocksdb::WriteBatch& to_;
+  write_batch& to_;
   std::map<std::string, std::optional<idempotency_entry>, std::less<>> singles_; // unset: erased
   std::map<std::string, open_page, std::less<>> pages_;
 };

@@ -5,6 +5,7 @@
 #include "storage/log/entry_presenter.hpp"
 #include "storage/log/log_damage.hpp"
 #include "storage/rocksdb_failure.hpp"
+#include "storage/write_batch.hpp"
 
 #include <algorithm>
 #include <memory>
@@ -283,7 +284,7 @@ status origin_index::forget() {
   auto floor = forgotten_.persisted();
   if (floor == lsn{})
     return std::nullopt;
-  rocksdb::WriteBatch batch;
+  write_batch batch{db_};
   std::unique_ptr<rocksdb::Iterator> at{db_.raw().NewIterator({}, db_.at(family::origin))};
   std::optional<origin_run> before;
   for (at->SeekToFirst(); at->Valid(); at->Next()) {
@@ -296,17 +297,17 @@ status origin_index::forget() {
       if (!leads_to_some)
         return leads_to_some.error();
       if (!*leads_to_some)
-        batch.Delete(db_.at(family::origin), encode_origin_key(*before));
+        batch.erase(family::origin, encode_origin_key(*before));
     }
     before = run;
   }
   if (!at->status().ok())
     return to_failure("cannot read the origin index", at->status());
-  if (batch.Count() == 0)
+  if (batch.empty())
     return std::nullopt;
   // Not by the log's writer: nothing that it writes depends on it.
   rocksdb::WriteOptions options;
-  if (auto s = db_.raw().Write(options, &batch); !s.ok())
+  if (auto s = db_.raw().Write(options, &batch.finish()); !s.ok())
     return to_failure("cannot shorten the origin index", s);
   return std::nullopt;
 }

@@ -54,7 +54,7 @@ status log_writer::erase(std::span<const lsn> places, lsn witnessed) {
       return failed;
   }
   keys_.finish();
-  return batch_.Count() == 0 ? std::nullopt : db_.write(batch_, false);
+  return batch_.empty() ? std::nullopt : db_.write(batch_, false);
 }
 
 status log_writer::erase_entry(lsn at, const decoded_entry& x, const std::string& value,
@@ -81,12 +81,12 @@ status log_writer::erase_entry(lsn at, const decoded_entry& x, const std::string
       continue;
     encode_topic_key(key_, topic, at);
     if (is_nameless)
-      batch_.Delete(db_.at(family::topic), key_);
+      batch_.erase(family::topic, key_);
     else
-      batch_.Put(db_.at(family::topic), key_, mark);
+      batch_.put(family::topic, key_, mark);
     if (auto user = user_released(x, topic)) {
       encode_mailbox_key(key_, *user, at);
-      batch_.Delete(db_.at(family::mailbox), key_);
+      batch_.erase(family::mailbox, key_);
     }
   }
   if (is_whole) {
@@ -107,7 +107,7 @@ status log_writer::erase_entry(lsn at, const decoded_entry& x, const std::string
     value_ = value;
     set_released(value_, released);
   }
-  batch_.Put(db_.at(family::log), slice(log_key{at}.view()), value_);
+  batch_.put(family::log, log_key{at}.view(), value_);
   return std::nullopt;
 }
 
@@ -120,9 +120,9 @@ status log_writer::erase_kept() {
     if (decode_body(view(at->value()), x))
       if (auto left = left_of(x, heads_.own())) {
         if (decode_body(*left, x) && x.form == entry_form::record)
-          batch_.Put(db_.at(family::meta), at->key(), *left);
+          batch_.put(family::meta, view(at->key()), *left);
         else
-          batch_.Delete(db_.at(family::meta), at->key());
+          batch_.erase(family::meta, view(at->key()));
       }
   constexpr size_t item_bytes = 24; // the name of the item
   for (at->Seek(slice(meta::early)); at->Valid() && at->key().starts_with(slice(meta::early));
@@ -134,11 +134,11 @@ status log_writer::erase_kept() {
     in.u8();
     auto told_ms = static_cast<int64_t>(in.u64());
     if (erased_ms != 0 && in.done() && told_ms <= erased_ms)
-      batch_.Delete(db_.at(family::meta), at->key());
+      batch_.erase(family::meta, view(at->key()));
   }
   if (auto failed = db_.walked(at->status()))
     return failed;
-  return batch_.Count() == 0 ? std::nullopt : db_.write(batch_, false);
+  return batch_.empty() ? std::nullopt : db_.write(batch_, false);
 }
 
 } // namespace tidings::storage

@@ -136,7 +136,7 @@ status log_writer::correct_newest(slot_number slot, origin_position to) {
   encode_place(corrected, place);
   corrected += x.body;
   set_released(corrected, x.released);
-  batch_.Put(db_.at(family::log), slice(key.view()), corrected);
+  batch_.put(family::log, key.view(), corrected);
   return std::nullopt;
 }
 
@@ -160,7 +160,7 @@ void log_writer::take_away(lsn at, const decoded_entry& x, origin_position after
   for (auto topic : x.topic_span()) {
     retention_.forget(topic);
     encode_topic_key(key_, topic, at);
-    batch_.Delete(db_.at(family::topic), key_);
+    batch_.erase(family::topic, key_);
   }
   auto nothing = x;
   nothing.origin = after;
@@ -168,8 +168,8 @@ void log_writer::take_away(lsn at, const decoded_entry& x, origin_position after
   nothing.topic_count = 0;
   std::string stub;
   encode_stub(stub, entry_form::evicted, x.arrived_ms, nothing);
-  batch_.Put(db_.at(family::log), slice(log_key{at}.view()), stub);
-  batch_.Delete(db_.at(family::origin), encode_origin_key({heads_.node_of(x.slot), x.origin, {}}));
+  batch_.put(family::log, log_key{at}.view(), stub);
+  batch_.erase(family::origin, encode_origin_key({heads_.node_of(x.slot), x.origin, {}}));
 }
 
 status log_writer::set_aside(lsn at, const decoded_entry& x) {
@@ -183,7 +183,7 @@ status log_writer::set_aside(lsn at, const decoded_entry& x) {
   std::string key{meta::set_aside};
   append_u64(key, x.origin.incarnation);
   append_u64(key, x.origin.sequence);
-  batch_.Put(db_.at(family::meta), key, value_);
+  batch_.put(family::meta, key, value_);
   return mailboxes_.take_item(batch_, at, copy.content);
 }
 
@@ -199,7 +199,7 @@ result<std::vector<record>> log_writer::append_set_aside() {
        at->Valid() && at->key().starts_with(slice(meta::set_aside)); at->Next()) {
     if (!decode_body(view(at->value()), old))
       return *db_.give_up({errc::storage_corrupt, "a record that was set aside cannot be read"});
-    batch_.Delete(db_.at(family::meta), at->key());
+    batch_.erase(family::meta, view(at->key()));
     auto left = left_of(old, heads_.own());
     if (left && !decode_body(*left, old))
       return *db_.give_up({errc::internal_error, "what is left of a record cannot be read"});
@@ -216,7 +216,7 @@ result<std::vector<record>> log_writer::append_set_aside() {
     return *db_.give_up(to_failure("cannot read what was set aside", at->status()));
   if (auto failed = retention_.finish(batch_))
     return *db_.give_up(*failed);
-  if (auto failed = batch_.Count() == 0 ? db_.sync() : commit(true))
+  if (auto failed = batch_.empty() ? db_.sync() : commit(true))
     return *failed;
   return again;
 }

@@ -45,11 +45,11 @@ status log_writer::append(std::span<log_entry> entries, bool sync) {
     (void)db_.give_up({errc::internal_error, "an append was broken off"});
     throw;
   }
-  return batch_.Count() == 0 ? std::nullopt : commit(sync);
+  return batch_.empty() ? std::nullopt : commit(sync);
 }
 
 void log_writer::begin() {
-  batch_.Clear();
+  batch_.clear();
   keys_.begin();
   told_.clear();
   imports_.begin();
@@ -187,8 +187,8 @@ result<slot_number> log_writer::slot_of(uint64_t node) {
 }
 
 status log_writer::retire(const retirements& x) {
-  batch_.Clear();
-  batch_.Put(db_.at(family::meta), slice(meta::retired), x.to_bytes());
+  batch_.clear();
+  batch_.put(family::meta, meta::retired, x.to_bytes());
   if (auto failed = db_.write(batch_, true))
     return failed;
   heads_.retire(std::make_shared<const retirements>(x));
@@ -238,7 +238,7 @@ result<bool> log_writer::trim(const std::string& topic, const topic_retention& b
   begin();
   retention_.begin(clock_.read_now_ms(), clock_.delete_now_ms());
   auto done = retention_.trim(topic, bound, batch_);
-  if (done && batch_.Count() != 0)
+  if (done && !batch_.empty())
     if (auto failed = db_.write(batch_, false))
       return *failed;
   return done;
@@ -269,7 +269,7 @@ void log_writer::place(slot_number slot, origin_position at, int64_t now_ms,
   end_.arrived_ms = std::max(now_ms, end_.arrived_ms);
   if (!goes_on) {
     origin_run run{heads_.node_of(slot), at, end_.position};
-    batch_.Put(db_.at(family::origin), encode_origin_key(run), encode_origin_value(run));
+    batch_.put(family::origin, encode_origin_key(run), encode_origin_value(run));
   }
   std::array<slot_position, others_max> others;
   auto n = collect_others(slot, others);
@@ -292,7 +292,7 @@ status log_writer::put(const log_entry& x, std::string_view key, uint64_t finger
                        const known_publish& known) {
   auto& content = x.content.content;
   auto position = x.content.position;
-  batch_.Put(db_.at(family::log), slice(log_key{position}.view()), value_);
+  batch_.put(family::log, log_key{position}.view(), value_);
   if (known.shown != lsn{})
     return mailboxes_.put_hidden(batch_, x.content, known.shown);
   if (is_about_erasures(content))
@@ -301,7 +301,7 @@ status log_writer::put(const log_entry& x, std::string_view key, uint64_t finger
   encode_topic_entry(entry, {content.expires_at_ms, payload_bytes(content)});
   for (auto& topic : content.topics) {
     encode_topic_key(key_, topic, position);
-    batch_.Put(db_.at(family::topic), key_, entry);
+    batch_.put(family::topic, key_, entry);
   }
   if (auto failed = mailboxes_.put_item(batch_, x.content))
     return failed;
@@ -369,12 +369,12 @@ result<known_publish> log_writer::look_up(const decoded_entry& x, slot_position 
 }
 
 void log_writer::put_gone(lsn at, const decoded_entry& x) {
-  batch_.Put(db_.at(family::log), slice(log_key{at}.view()), value_);
+  batch_.put(family::log, log_key{at}.view(), value_);
   std::string entry;
   encode_topic_entry(entry, {x.expires_at_ms, 0});
   auto list = [&](std::string_view topic) {
     encode_topic_key(key_, topic, at);
-    batch_.Put(db_.at(family::topic), key_, entry);
+    batch_.put(family::topic, key_, entry);
   };
   for (auto topic : x.topic_span())
     list(topic);

@@ -8,6 +8,7 @@
 #include "storage/keys.hpp"
 #include "storage/mailbox/mailbox_batch.hpp"
 #include "storage/upkeep/retention_batch.hpp"
+#include "storage/write_batch.hpp"
 #include "tidings/event_store.hpp"
 
 #include <array>
@@ -188,7 +189,7 @@ private:
   retention_batch retention_;
   mailbox_batch mailboxes_;
   import_order imports_{db_};
-  rocksdb::WriteBatch batch_;
+  write_batch batch_{db_};
   key_batch keys_{db_, batch_};
   std::string key_;
   std::string value_;

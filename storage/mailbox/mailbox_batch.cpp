@@ -56,7 +56,7 @@ failure unreadable_item() {
 } // namespace
 
 status mailbox_batch::load() {
-  rocksdb::WriteBatch passed;
+  write_batch passed{db_};
   std::unique_ptr<rocksdb::Iterator> at{db_.raw().NewIterator({}, db_.at(family::meta))};
   for (at->Seek(slice(meta::early)); at->Valid() && at->key().starts_with(slice(meta::early));
        at->Next()) {
@@ -67,14 +67,14 @@ status mailbox_batch::load() {
     item.at.sequence = in.u64();
     auto slot = heads_.slot_of(item.node);
     if (slot && heads_.head(*slot).at >= item.at)
-      passed.Delete(db_.at(family::meta), at->key());
+      passed.erase(family::meta, view(at->key()));
     else
       ++early_;
   }
   if (auto failed = db_.walked(at->status()))
     return failed;
-  if (passed.Count() != 0)
-    if (auto x = db_.raw().Write({}, &passed); !x.ok())
+  if (!passed.empty())
+    if (auto x = db_.raw().Write({}, &passed.finish()); !x.ok())
       return to_failure("cannot forget what was kept for items to come", x);
   return std::nullopt;
 }
@@ -91,16 +91,16 @@ void mailbox_batch::committed() {
   begin(false);
 }
 
-void mailbox_batch::put(rocksdb::WriteBatch& to, std::string_view user, const mailbox_entry& x) {
+void mailbox_batch::put(write_batch& to, std::string_view user, const mailbox_entry& x) {
   std::string key;
   encode_mailbox_key(key, user, x.item);
   auto goes = x.state == item_state::dismissed && !x.shared;
   if (goes) {
     dismissed_.emplace_back(user, x.item);
-    to.Delete(db_.at(family::mailbox), key);
+    to.erase(family::mailbox, key);
   } else {
     encode_mailbox_entry(value_, x);
-    to.Put(db_.at(family::mailbox), key, value_);
+    to.put(family::mailbox, key, value_);
   }
   if (is_shared_) // alone, nobody else changes what a mailbox's own actor decides about
     written_[std::move(key)] = goes ? std::nullopt : std::optional{x};
@@ -123,7 +123,7 @@ result<std::optional<mailbox_entry>> mailbox_batch::current(std::string_view use
   return x;
 }
 
-status mailbox_batch::put_item(rocksdb::WriteBatch& to, const record& x) {
+status mailbox_batch::put_item(write_batch& to, const record& x) {
   auto& content = x.content;
   if (!content.mail)
     return std::nullopt;
@@ -146,7 +146,7 @@ status mailbox_batch::put_item(rocksdb::WriteBatch& to, const record& x) {
   return early_ == 0 ? std::nullopt : apply_early(to, {x.node, x.origin}, x.position);
 }
 
-status mailbox_batch::put_hidden(rocksdb::WriteBatch& to, const record& x, lsn shown) {
+status mailbox_batch::put_hidden(write_batch& to, const record& x, lsn shown) {
   if (!x.content.mail)
     return std::nullopt;
   if (is_shared_)
@@ -154,7 +154,7 @@ status mailbox_batch::put_hidden(rocksdb::WriteBatch& to, const record& x, lsn s
   return early_ == 0 ? std::nullopt : apply_early(to, {x.node, x.origin}, shown);
 }
 
-status mailbox_batch::put_changes(rocksdb::WriteBatch& to, std::span<const mailbox_change> xs) {
+status mailbox_batch::put_changes(write_batch& to, std::span<const mailbox_change> xs) {
   for (auto& x : xs) {
     if (is_shared_ || !x.entry.shared) {
       auto known = current(x.user, x.entry.item);
@@ -169,7 +169,7 @@ status mailbox_batch::put_changes(rocksdb::WriteBatch& to, std::span<const mailb
   return std::nullopt;
 }
 
-status mailbox_batch::put_raises(rocksdb::WriteBatch& to, std::span<const mailbox_raise> xs) {
+status mailbox_batch::put_raises(write_batch& to, std::span<const mailbox_raise> xs) {
   for (auto& x : xs) {
     auto in_batch = items_.find({x.item.node, x.item.at});
     auto place = in_batch != items_.end() ? result<std::optional<lsn>>{in_batch->second}
@@ -194,7 +194,7 @@ status mailbox_batch::put_raises(rocksdb::WriteBatch& to, std::span<const mailbo
       ++early_;
     value_.assign(1, static_cast<char>(x.to));
     append_u64(value_, static_cast<uint64_t>(x.at_ms));
-    to.Put(db_.at(family::meta), key, value_);
+    to.put(family::meta, key, value_);
     told_[key] = early_raise{x.to, x.at_ms};
   }
   return std::nullopt;
@@ -213,8 +213,8 @@ result<std::optional<early_raise>> mailbox_batch::told(const std::string& key) c
   return x ? result<answer>{x} : unreadable_item();
 }
 
-status mailbox_batch::raise(rocksdb::WriteBatch& to, std::string_view user, lsn item,
-                            item_state state, int64_t at_ms) {
+status mailbox_batch::raise(write_batch& to, std::string_view user, lsn item, item_state state,
+                            int64_t at_ms) {
   auto entry = current(user, item);
   if (!entry)
     return entry.error();
@@ -232,35 +232,35 @@ status mailbox_batch::raise(rocksdb::WriteBatch& to, std::string_view user, lsn 
   return std::nullopt;
 }
 
-status mailbox_batch::move_item(rocksdb::WriteBatch& to, lsn from, const record& x) {
+status mailbox_batch::move_item(write_batch& to, lsn from, const record& x) {
   return for_each_holder(x.content, [&](std::string_view user) -> status {
     auto entry = current(user, from);
     if (!entry)
       return entry.error();
     std::string key;
     encode_mailbox_key(key, user, from);
-    to.Delete(db_.at(family::mailbox), key);
+    to.erase(family::mailbox, key);
     if (*entry) {
       (*entry)->item = x.position;
       put(to, user, **entry);
     } else {
       encode_mailbox_key(key, user, x.position);
-      to.Delete(db_.at(family::mailbox), key);
+      to.erase(family::mailbox, key);
     }
     return std::nullopt;
   });
 }
 
-status mailbox_batch::take_item(rocksdb::WriteBatch& to, lsn from, const event& x) {
+status mailbox_batch::take_item(write_batch& to, lsn from, const event& x) {
   return for_each_holder(x, [&](std::string_view user) -> status {
     std::string key;
     encode_mailbox_key(key, user, from);
-    to.Delete(db_.at(family::mailbox), key);
+    to.erase(family::mailbox, key);
     return std::nullopt;
   });
 }
 
-status mailbox_batch::apply_early(rocksdb::WriteBatch& to, const event_id& of, lsn item) {
+status mailbox_batch::apply_early(write_batch& to, const event_id& of, lsn item) {
   auto prefix = encode_named(meta::early, of);
   std::set<std::string> keys; // on disk and in this batch
   std::unique_ptr<rocksdb::Iterator> at{db_.raw().NewIterator({}, db_.at(family::meta))};
@@ -279,7 +279,7 @@ status mailbox_batch::apply_early(rocksdb::WriteBatch& to, const event_id& of, l
     auto user = std::string_view{key}.substr(prefix.size());
     if (auto failed = raise(to, user, item, (*kept)->to, (*kept)->at_ms))
       return failed;
-    to.Delete(db_.at(family::meta), key);
+    to.erase(family::meta, key);
     told_[key] = std::nullopt;
     --early_;
   }

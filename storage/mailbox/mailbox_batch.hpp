@@ -3,6 +3,7 @@
 #include "storage/database.hpp"
 #include "storage/indexes/origin_index.hpp"
 #include "storage/log/record_codec.hpp"
+#include "storage/write_batch.hpp"
 #include "tidings/event_store.hpp"
 
 #include <map>
@@ -38,25 +39,25 @@ public:
 
   /// Puts the entries of an item: one for each of its users, or a single one if it went to
   /// everyone.
-  status put_item(rocksdb::WriteBatch& to, const record& x);
+  status put_item(write_batch& to, const record& x);
 
   /// An item that readers are shown another record for: what users did with it counts for that.
-  status put_hidden(rocksdb::WriteBatch& to, const record& x, lsn shown);
+  status put_hidden(write_batch& to, const record& x, lsn shown);
 
   /// Puts what users did. A dismissed entry goes, or, of an item that went to everyone, stays to
   /// say so. What was evicted meanwhile stays gone, and a state that has risen further on another
   /// node stays.
-  status put_changes(rocksdb::WriteBatch& to, std::span<const mailbox_change> xs);
+  status put_changes(write_batch& to, std::span<const mailbox_change> xs);
 
   /// Puts what users did elsewhere.
-  status put_raises(rocksdb::WriteBatch& to, std::span<const mailbox_raise> xs);
+  status put_raises(write_batch& to, std::span<const mailbox_raise> xs);
 
   /// An item got another place: what its users did with it goes there too. Of an item that went to
   /// everyone this is lost.
-  status move_item(rocksdb::WriteBatch& to, lsn from, const record& x);
+  status move_item(write_batch& to, lsn from, const record& x);
 
   /// An item is taken away, and what its users did with it.
-  status take_item(rocksdb::WriteBatch& to, lsn from, const event& x);
+  status take_item(write_batch& to, lsn from, const event& x);
 
   /// The entries that have gone in this batch because their users were done with them, user and
   /// item, since the last call.
@@ -68,7 +69,7 @@ public:
   void committed();
 
 private:
-  void put(rocksdb::WriteBatch& to, std::string_view user, const mailbox_entry& x);
+  void put(write_batch& to, std::string_view user, const mailbox_entry& x);
 
   /// The entry as this batch leaves it; nullopt: there is none.
   result<std::optional<mailbox_entry>> current(std::string_view user, lsn item) const;
@@ -76,11 +77,10 @@ private:
   /// What is kept for an item to come, as this batch leaves it.
   result<std::optional<early_raise>> told(const std::string& key) const;
 
-  status raise(rocksdb::WriteBatch& to, std::string_view user, lsn item, item_state state,
-               int64_t at_ms);
+  status raise(write_batch& to, std::string_view user, lsn item, item_state state, int64_t at_ms);
 
   /// What is kept for an item goes to its entries.
-  status apply_early(rocksdb::WriteBatch& to, const event_id& of, lsn item);
+  status apply_early(write_batch& to, const event_id& of, lsn item);
 
   const database& db_;
   const origin_heads& heads_;

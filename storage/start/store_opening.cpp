@@ -9,6 +9,7 @@
 #include "storage/rocksdb_failure.hpp"
 #include "storage/start/evidence.hpp"
 #include "storage/start/tail_check.hpp"
+#include "storage/write_batch.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -371,7 +372,7 @@ private:
     any->SeekToFirst();
     if (any->Valid() || !any->status().ok() || x.end.position == lsn{} || x.heads->size() != 1)
       return std::nullopt;
-    rocksdb::WriteBatch batch;
+    write_batch batch{*x.db};
     decoded_entry entry;
     for (auto at = x.end.position; at != lsn{};) {
       auto [place, value] = newest_readable(*x.db, at);
@@ -381,7 +382,7 @@ private:
       origin_run run{x.heads->own(),
                      {entry.origin.incarnation, 1},
                      lsn{to_integer(place) + 1 - entry.origin.sequence}};
-      batch.Put(x.db->at(family::origin), encode_origin_key(run), encode_origin_value(run));
+      batch.put(family::origin, encode_origin_key(run), encode_origin_value(run));
       at = lsn{to_integer(run.position) - 1};
     }
     return x.db->write(batch, true);

@@ -6,6 +6,7 @@
 #include "storage/rocksdb_failure.hpp"
 #include "storage/start/tail_check.hpp"
 #include "storage/upkeep/due_collector.hpp"
+#include "storage/write_batch.hpp"
 #include "tidings/units.hpp"
 
 #include <rocksdb/convenience.h>
@@ -234,9 +235,9 @@ status maintenance::clean_files() {
   }
   if (has_old_files())
     return std::nullopt;
-  rocksdb::WriteBatch batch;
+  write_batch batch{db_};
   for (auto& x : cleaned_)
-    batch.Put(db_.at(family::meta), encode_named(meta::clean, x), "");
+    batch.put(family::meta, encode_named(meta::clean, x), "");
   if (auto failed = db_.write(batch, true))
     return failed;
   db_.erased().set_clean(std::exchange(cleaned_, {}));

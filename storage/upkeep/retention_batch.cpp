@@ -85,7 +85,7 @@ status retention_batch::add_to(const std::string& topic, const topic_retention& 
 }
 
 result<bool> retention_batch::trim(const std::string& topic, const topic_retention& bound,
-                                   rocksdb::WriteBatch& batch) {
+                                   write_batch& batch) {
   auto found = windows_.find(topic, bound, delete_now_ms_);
   if (!found)
     return found.error();
@@ -96,7 +96,7 @@ result<bool> retention_batch::trim(const std::string& topic, const topic_retenti
   if (!failed)
     return !window->has_backlog;
   windows_.forget(topic); // it may have let go of what is still there
-  batch.Clear();
+  batch.clear();
   return *failed;
 }
 
@@ -249,7 +249,7 @@ result<std::string*> retention_batch::current(lsn position) {
   return &rewritten_.emplace(position, std::move(value)).first->second;
 }
 
-status retention_batch::finish(rocksdb::WriteBatch& batch) {
+status retention_batch::finish(write_batch& batch) {
   for (auto& [topic, floor] : floors_) {
     encode_topic_key(key_, topic, lsn{});
     auto window = windows_.peek(topic);
@@ -265,18 +265,17 @@ status retention_batch::finish(rocksdb::WriteBatch& batch) {
         continue;
     }
     encode_topic_floor(value_, floor);
-    batch.Put(db_.at(family::topic), key_, value_);
+    batch.put(family::topic, key_, value_);
   }
-  // In the order of keys, which is the cheapest for the database.
   for (auto& [position, value] : rewritten_)
-    batch.Put(db_.at(family::log), slice(log_key{position}.view()), value);
+    batch.put(family::log, log_key{position}.view(), value);
   for (auto& [key, value] : index_)
     if (value)
-      batch.Put(db_.at(family::topic), key, *value);
+      batch.put(family::topic, key, *value);
     else
-      batch.Delete(db_.at(family::topic), key);
+      batch.erase(family::topic, key);
   for (auto& key : delisted_)
-    batch.Delete(db_.at(family::mailbox), key);
+    batch.erase(family::mailbox, key);
   for (auto window : touched_)
     window->in_batch = false;
   return std::nullopt;

@@ -2,6 +2,7 @@
 
 #include "storage/database.hpp"
 #include "storage/indexes/topic_windows.hpp"
+#include "storage/write_batch.hpp"
 #include "tidings/event_store.hpp"
 
 #include <map>
@@ -32,8 +33,7 @@ public:
 
   /// Applies a bound to what a topic holds already: a part of it, in a batch of its own.
   /// @returns whether that was all
-  result<bool> trim(const std::string& topic, const topic_retention& bound,
-                    rocksdb::WriteBatch& batch);
+  result<bool> trim(const std::string& topic, const topic_retention& bound, write_batch& batch);
 
   /// A topic's events were changed by others: they are looked up when the next one comes. Only
   /// between batches.
@@ -49,7 +49,7 @@ public:
   result<std::string*> current(lsn position);
 
   /// Puts all changes into the batch: after the entries themselves, some of which may change too.
-  status finish(rocksdb::WriteBatch& batch);
+  status finish(write_batch& batch);
 
 private:
   status add_to(const std::string& topic, const topic_retention& bound,

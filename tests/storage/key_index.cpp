@@ -19,11 +19,11 @@ CAF_TEST_FIXTURE_SCOPE(key_index_tests, tidings::storage::testing::database_fixt
 CAF_TEST(keys of schema 4 are gathered in several writes that end inside pages) {
   constexpr uint64_t count = 10'000;
   auto key_of = [](uint64_t i) { return key_of_imported({7, {1, i}}); };
-  rocksdb::WriteBatch batch;
+  write_batch batch{*db};
   std::string value;
   for (uint64_t i = 1; i <= count; ++i) {
     encode_idempotency(value, {.expires_at_ms = clock.wall + 1, .position = lsn{i}});
-    batch.Put(db->at(family::key), key_of(i), value);
+    batch.put(family::key, key_of(i), value);
   }
   CAF_REQUIRE(!db->write(batch, false));
   CAF_REQUIRE(!gather_key_pages(*db));

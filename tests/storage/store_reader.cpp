@@ -284,10 +284,10 @@ CAF_TEST(a log that its index does not follow is refused) {
   f.start();
   std::vector<log_entry> batch{make_entry("t", "1"), make_entry("t", "2")};
   CAF_REQUIRE(!f.writer->append(batch, true));
-  rocksdb::WriteBatch damage;
+  write_batch damage{*f.opened->db};
   std::string key;
   encode_topic_key(key, "t", lsn{1});
-  damage.Delete(f.opened->db->at(family::topic), key);
+  damage.erase(family::topic, key);
   CAF_REQUIRE(!f.opened->db->write(damage, true));
   std::string why;
   try {
