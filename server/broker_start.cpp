@@ -199,6 +199,7 @@ void running_broker::start_actors() {
     auto done = store->erased();
     return done.empty() ? std::nullopt : std::optional{to_publication(done, memory)};
   };
+  env.check = [store = store_] { return store->check_background(); };
   env.on_broken = [this](const failure& why) { give_up(why); };
   storage_ = spawn_storage(*system_, std::move(env));
   for (uint32_t i = 0; i < config_->storage.readers; ++i)

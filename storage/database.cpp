@@ -329,6 +329,11 @@ status database::sync() {
   return std::nullopt;
 }
 
+uint64_t database::background_errors() const {
+  uint64_t n = 0;
+  return db_->GetIntProperty(rocksdb::DB::Properties::kBackgroundErrors, &n) ? n : 0;
+}
+
 status database::failed() const {
   if (!has_failed_)
     return std::nullopt;

@@ -89,6 +89,9 @@ public:
   /// Makes all writes so far durable.
   status sync();
 
+  /// How many flushes and compactions have failed.
+  uint64_t background_errors() const;
+
   /// For failures elsewhere after which nothing may be written either.
   status give_up(const failure& why);
 

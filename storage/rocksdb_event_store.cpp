@@ -16,6 +16,7 @@
 #include "storage/upkeep/disk_usage.hpp"
 #include "storage/upkeep/maintenance.hpp"
 #include "storage/upkeep/retention_sweep.hpp"
+#include "storage/write_batch.hpp"
 
 #include <algorithm>
 #include <string>
@@ -34,6 +35,7 @@ struct rocksdb_event_store::impl {
   mailbox_index mailboxes;
   store_reader reader;
   guarded_clock::doubts clock_doubt = guarded_clock::doubts::none;
+  uint64_t background_errors = 0; // that have been looked into
   bulk_load bulk{*store.db};
   maintenance background;
   disk_usage usage;
@@ -265,6 +267,16 @@ status rocksdb_event_store::sync() {
 
 status rocksdb_event_store::check_space(bool for_upkeep) {
   return impl_->store.space->check(for_upkeep, impl_->store.db->written_bytes());
+}
+
+status rocksdb_event_store::check_background() {
+  auto& db = *impl_->store.db;
+  auto errors = db.background_errors();
+  // A full disk is told as that, and the database goes on when there is room again.
+  if (std::exchange(impl_->background_errors, errors) == errors || check_space(false))
+    return std::nullopt;
+  write_batch nothing{db}; // not every error ends the writes, and only a write tells
+  return db.write(nothing, false);
 }
 
 // -- any thread

@@ -47,6 +47,10 @@ public:
   /// @returns whether there is more to do
   result<bool> trim(const retention_rule& bound_of, uint64_t mark);
 
+  /// On the writer's thread: fails if nothing can be written any more since a flush or a compaction
+  /// has failed.
+  status check_background();
+
   /// On the writer's thread: takes what has been erased out of the log, for a few milliseconds.
   /// @returns whether there is more to do
   result<bool> sweep_erased();

@@ -61,6 +61,7 @@ public:
         if (!may_wait(caf::tick_atom_v))
           return;
         sync();
+        check_store();
         confirm_erasures();
         self_->delayed_send(storage_actor{self_}, sync_interval, caf::tick_atom_v);
       },
@@ -372,6 +373,11 @@ private:
       return give_up(*why);
     if (listener_)
       tell({}, true);
+  }
+
+  void check_store() {
+    if (auto why = broken_ || !env_.check ? std::nullopt : env_.check())
+      give_up(*why);
   }
 
   void give_up(const failure& why) {

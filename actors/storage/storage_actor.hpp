@@ -34,6 +34,9 @@ struct storage_environment {
   /// What to publish because this node is done with erasures; nullopt: nothing. May be empty.
   std::function<std::optional<publication>()> erased;
 
+  /// Asked once a second: fails if the store has broken by itself, between writes. May be empty.
+  std::function<status()> check;
+
   /// Called once, on the storage thread, when the store failed and nothing can be published any
   /// more.
   std::function<void(const failure&)> on_broken;

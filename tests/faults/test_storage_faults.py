@@ -11,6 +11,7 @@ import time
 from support import settings
 from support.broker import free_port, run_tidings, temporary_folder
 from support.case import OwnBrokerTest, fault
+from support.disk import failing_flushes
 from support.storm import Storm
 from support.traffic import FAULTS, Item, Publisher, number_of
 from support.waiting import eventually
@@ -451,6 +452,17 @@ class FailingDisk(OwnBrokerTest):
         self.note(f"{self.tried} failed syncs under load, one alone and all that follow: {before} acknowledged at "
                   f"fsync before, 0 after, 0 lost, "
                   "exit status 3 each time")
+
+    @fault("S11")
+    def test_s11_a_flush_that_fails_ends_the_process_without_another_publish(self):
+        broker = self.broker(options={"storage.write-buffer-bytes": "4MiB"})
+        logs, acknowledged = files(broker.data_dir, r"\.log$"), []
+        with failing_flushes(broker):
+            while files(broker.data_dir, r"\.log$") == logs:  # a flush begins with a new log
+                acknowledged.append(broker.post("/topics/t", "x" * 60000).json["id"])
+            self.assertEqual(broker.wait_exit(), 3, broker.log_tail())
+        broker.start()
+        self.assertEqual([x["id"] for x in broker.log_events()], acknowledged)
 
     @staticmethod
     def watch(writer):

@@ -4,6 +4,7 @@ import contextlib
 import fcntl
 import filecmp
 import os
+import re
 import shutil
 import struct
 import subprocess
@@ -125,12 +126,26 @@ class PowerDisk(Disk):
 
 
 @contextlib.contextmanager
-def hanging_syncs(broker):
-    """Meanwhile no sync of a running broker returns."""
-    words = ["strace", "-f", "-qq", "-o", os.devnull, "-p", str(broker.pid), "-e", "trace=fdatasync", "-e", "inject=fdatasync:delay_enter=60000000"]
+def _tampered(broker, call, how, thread=None):
+    """A system call of a running broker does not do as it should: in all its threads, or in the one with this name."""
+    def statuses():
+        return [x for x in broker.of_each_thread("status") if not thread or x.startswith(f"Name:\t{thread}\n")]
+
+    whom = ["-p", re.search(r"^Pid:\t(\d+)", statuses()[0], re.M)[1]] if thread else ["-f", "-p", str(broker.pid)]
+    words = ["strace", "-qq", "-o", os.devnull, *whom, "-e", f"trace={call}", "-e", f"inject={call}:{how}"]
     with subprocess.Popen(words, stderr=subprocess.DEVNULL) as tracer:
         try:
-            eventually(lambda: all(f"TracerPid:\t{tracer.pid}\n" in x for x in broker.of_each_thread("status")))
+            eventually(lambda: all(f"TracerPid:\t{tracer.pid}\n" in x for x in statuses()))
             yield
         finally:
             tracer.kill()
+
+
+def hanging_syncs(broker):
+    """Meanwhile no sync of a running broker returns."""
+    return _tampered(broker, "fdatasync", "delay_enter=60000000")
+
+
+def failing_flushes(broker):
+    """Meanwhile no table file can be synced that is made from a write buffer. The log can."""
+    return _tampered(broker, "fdatasync", "error=EIO", thread="rocksdb:high")
