@@ -27,7 +27,25 @@ uint64_t count_key(std::string_view topic) {
   return XXH3_64bits(topic.data(), topic.size());
 }
 
+constexpr uint64_t uncounted = std::numeric_limits<uint64_t>::max();
+
+/// By the sizes alone: a search might have to pass millions of deleted entries.
+bool has_no_mailboxes(const database& db) {
+  using of = rocksdb::DB::Properties;
+  auto is_zero = [&](const std::string& property) {
+    uint64_t n = 0;
+    return db.raw().GetIntProperty(db.at(family::mailbox), property, &n) && n == 0;
+  };
+  // In the order in which entries move.
+  return is_zero(of::kNumEntriesActiveMemTable) && is_zero(of::kNumEntriesImmMemTables)
+         && is_zero(of::kLiveSstFilesSize);
+}
+
 } // namespace
+
+topic_windows::topic_windows(const database& db) : db_(db), counts_all_(has_no_mailboxes(db)) {
+  // nop
+}
 
 result<topic_windows::window*> topic_windows::find(std::string_view topic,
                                                    const topic_retention& bound, int64_t now_ms) {
@@ -59,7 +77,7 @@ result<bool> topic_windows::count_item(std::string_view topic, const retention_w
   if (half == 0 || by_topic_.contains(topic))
     return false;
   auto key = count_key(topic);
-  auto i = counts_.find(key);
+  auto i = counts_all_ ? counts_.try_emplace(key, 0).first : counts_.find(key);
   if (i == counts_.end() || i->second >= items_max) { // some may have left meanwhile
     window x{std::string{topic}, {.items_max = half}};
     if (auto failed = fill_with_items(x, now_ms))
@@ -87,8 +105,8 @@ topic_windows::window* topic_windows::peek(std::string_view topic) {
 }
 
 void topic_windows::forget(std::string_view topic) {
-  if (!counts_.empty())
-    counts_.erase(count_key(topic));
+  if (topic == everyone_topic || user_of_topic(topic))
+    counts_.insert_or_assign(count_key(topic), uncounted);
   auto i = by_topic_.find(topic);
   if (i == by_topic_.end())
     return;
@@ -240,8 +258,10 @@ void topic_windows::count(window& x) {
 
 void topic_windows::shrink() {
   counted_.clear();
-  if (counts_.size() > counts_max)
+  if (counts_.size() > counts_max) {
     counts_.clear();
+    counts_all_ = false;
+  }
   while (weight_ > entries_max && windows_.size() > 1) {
     auto& x = windows_.front();
     weight_ -= x.counted;

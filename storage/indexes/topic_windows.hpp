@@ -18,7 +18,7 @@ namespace tidings::storage {
 /// topic index, so the least recently used ones are forgotten when there are too many.
 ///
 /// Most mailboxes are far below their bound, and there are too many for a window each. Their items
-/// are only counted.
+/// are only counted. Whoever adds one in another way has to `forget` its topic.
 class topic_windows {
 public:
   struct window {
@@ -42,9 +42,7 @@ public:
   /// Mailboxes that are counted: about 32 bytes each.
   static constexpr size_t counts_max = 1'000'000;
 
-  explicit topic_windows(const database& db) : db_(db) {
-    // nop
-  }
+  explicit topic_windows(const database& db);
 
   /// The window of a topic, filled from what is on disk if need be. Valid until `shrink`.
   result<window*> find(std::string_view topic, const topic_retention& bound, int64_t now_ms);
@@ -88,6 +86,7 @@ private:
   // Of mailboxes without a window, by the hash of their topic.
   std::unordered_map<uint64_t, uint64_t> counts_; // it has no more items than this
   std::vector<std::pair<uint64_t, retention_window::entry>> counted_; // not on disk yet
+  bool counts_all_; // one that is not in `counts_` is empty: that saves an import a read for each
 };
 
 } // namespace tidings::storage

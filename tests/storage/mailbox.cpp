@@ -137,6 +137,18 @@ CAF_TEST(items that came under another bound count too) {
   }
 }
 
+CAF_TEST(items from before a start count too) {
+  CAF_REQUIRE(open());
+  auto item = make_item({user_topic("42")}, "x");
+  item.retention = {{0, 0, 8}};
+  for (size_t sent = 1; sent <= 10; ++sent) {
+    append_one(*store, item);
+    CAF_CHECK_EQUAL(list("42").size(), sent < 8 ? sent : 8);
+    if (sent % 3 == 0)
+      CAF_REQUIRE(reopen());
+  }
+}
+
 CAF_TEST(a bound on items counts and takes nothing else) {
   CAF_REQUIRE(open());
   auto topic = user_topic("ada");
