@@ -7,7 +7,10 @@
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <iostream>
+#include <map>
+#include <string_view>
 #include <unistd.h>
 #include <utility>
 #include <vector>
@@ -21,13 +24,6 @@ using nlohmann::json;
 /// Of an event with all that is around it: the data may be escaped.
 constexpr size_t line_bytes_max = 128 * 1024 * 1024;
 
-/// What one user has done with some items.
-struct mark {
-  std::string user;
-  std::string state;
-  std::vector<std::string> items;
-};
-
 /// The last part of the path that brings items into a state; empty: there is none.
 std::string action_of(const std::string& state) {
   if (state == "archived")
@@ -35,6 +31,13 @@ std::string action_of(const std::string& state) {
   if (state == "dismissed")
     return "dismiss";
   return state == "seen" || state == "read" ? state : "";
+}
+
+/// By its first member, whichever a tool has put there: events have none of these.
+bool is_about_item(std::string_view line) {
+  auto name = line.substr(std::min(line.find('"'), line.size()));
+  return name.starts_with("\"user\"") || name.starts_with("\"item\"")
+         || name.starts_with("\"state\"");
 }
 
 class import_command : public command {
@@ -66,7 +69,7 @@ private:
       auto line = input.next();
       if (!line)
         return line.error();
-      auto is_mark = *line && (*line)->starts_with("{\"user\":");
+      auto is_mark = *line && is_about_item(**line);
       if (*line && !is_mark && !(*line)->empty())
         upload.add(number, **line);
       if (!*line || is_mark || upload.is_full()) {
@@ -82,37 +85,41 @@ private:
     }
   }
 
-  /// Gathers what belongs together.
+  /// Gathers what one user has done by action: states alternate from item to item.
   status take_mark(http_client& http, line_upload& upload, uint64_t number,
                    const std::string& line) {
     constexpr size_t items_max = 200;
     auto said = json::parse(line, nullptr, false);
-    mark x{text_of(said, "user"), action_of(text_of(said, "state")), {}};
-    if (x.user.empty() || x.state.empty()) {
+    auto user = text_of(said, "user");
+    auto action = action_of(text_of(said, "state"));
+    if (user.empty() || action.empty()) {
       upload.refuse(number, "this is nothing that tidings export writes");
       return std::nullopt;
     }
-    if (x.user != marks_.user || x.state != marks_.state || marks_.items.size() == items_max) {
+    if (user != user_ || marks_[action].size() == items_max) {
       if (auto why = set_marks(http))
         return why;
-      marks_ = std::move(x);
+      user_ = std::move(user);
     }
-    marks_.items.push_back(text_of(said, "item"));
+    marks_[action].push_back(text_of(said, "item"));
     return std::nullopt;
   }
 
   status set_marks(http_client& http) {
-    auto x = std::exchange(marks_, {});
-    if (x.items.empty())
-      return std::nullopt;
-    auto answer =
-      ask_patiently(http, {.target = "/users/" + percent_encode(x.user) + "/mailbox/" + x.state,
-                           .fields = {"Content-Type: application/json"},
-                           .body = json{{"ids", x.items}}.dump()});
-    return answer ? status{} : answer.error();
+    for (auto& [action, items] : std::exchange(marks_, {})) {
+      auto answer =
+        ask_patiently(http, {.target = "/users/" + percent_encode(user_) + "/mailbox/" + action,
+                             .fields = {"Content-Type: application/json"},
+                             .body = json{{"ids", items}}.dump()});
+      if (!answer)
+        return answer.error();
+    }
+    return std::nullopt;
   }
 
-  mark marks_; // not yet sent
+  std::string user_;
+  std::map<std::string, std::vector<std::string>>
+    marks_; // items of `user_` by action, not yet sent
   event_progress progress_{"imported"};
 };
 

@@ -75,10 +75,31 @@ class Export(OwnBrokerTest):
         states = lambda broker, user: [(x["title"], x["state"]) for x in broker.get(f"/users/{user}/mailbox?order=oldest").json["items"]]
         before = {user: states(old, user) for user in ("42", "7", "8")}
         self.assertEqual(before["42"], [("42", "seen"), ("42", "archived"), ("*", "unread")])
-        self.export(old)
+        exported = self.export(old)
         for _ in range(2):
             self.take(new.url)
             self.assertEqual({user: states(new, user) for user in before}, before)
+        with open(self.path, "w", encoding="utf-8-sig", newline="\r\n") as file:  # as other tools write it
+            file.writelines("{ " + json.dumps(x, sort_keys=True)[1:] + "\n" for x in exported)
+        third = self.broker(options=QUICK)
+        self.take(third.url)
+        self.assertEqual({user: states(third, user) for user in before}, before)
+
+    def test_states_that_alternate_take_few_requests(self):
+        old, new = self.broker(options=QUICK), self.broker(options=QUICK)
+        items = [{"users": [user], "title": str(number)} for number in range(500) for user in ("42", "7")]
+        old.post("/events", "\n".join(map(json.dumps, items)), {"Content-Type": "application/x-ndjson"})
+        ids = [x["id"] for x in self.export(old)]
+        for user, action, which in (("42", "read", ids[0::4]), ("42", "archive", ids[2::8]), ("7", "read", ids[1::4]), ("7", "seen", ids[3::4])):
+            for part in (which[:200], which[200:]):
+                if part:
+                    old.post(f"/users/{user}/mailbox/{action}", json.dumps({"ids": part}), {"Content-Type": "application/json"})
+        states = lambda lines: [(x["user"], x["state"]) for x in lines if "state" in x]
+        before = states(self.export(old))
+        self.assertEqual(len(before), 875)
+        self.take(new.url)
+        self.assertEqual(states(self.export(new)), before)
+        self.assertLess(new.metric("tidings_commits_total"), 20)
 
     def goes_on(self, broker, place, rest):
         with broker.stream("/topics/t", {"Last-Event-ID": place}) as stream:
@@ -153,7 +174,7 @@ class Export(OwnBrokerTest):
         here = new.log_events()[1]["id"]
         why = new.get(f"/events/{ids[1]}/why?of=42")
         self.assertEqual((why.status, why.json), (200, new.get(f"/events/{here}/why?of=42").json))
-        self.assertEqual(new.request("DELETE", f"/events/{ids[1]}").status, 202)
+        self.assertEqual(new.request("DELETE", f"/events/{ids[1]}").status, 200)
         self.assertEqual([x["data"] for x in new.log_events()], ["stays"])
 
     def test_a_repeat_stores_nothing_twice(self):
