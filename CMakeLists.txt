@@ -97,6 +97,7 @@ target_link_libraries(tidings PRIVATE tidings-server)
 # A publish is made on one thread and ends on another, which glibc's allocator is slow at. Sanitizers bring their own.
 if(NOT TIDINGS_SANITIZE)
   target_link_libraries(tidings PRIVATE PkgConfig::TCMALLOC)
+  target_compile_definitions(tidings PRIVATE TIDINGS_TCMALLOC)
 endif()
 
 add_subdirectory(packaging)

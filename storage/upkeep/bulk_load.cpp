@@ -68,9 +68,13 @@ void bulk_load::tune(bool is_on) {
     if (is_on) {
       x.write_buffer_size = buffer_bytes_;
       x.max_write_buffer_number = 2;
+      x.arena_block_size = 128 * kibibyte;
     }
-    if (is_on && of == family::key) // each merge writes the last table anew
+    // Each merge writes the last table anew, and with keys of several nodes the whole first level.
+    if (is_on && of == family::key) {
       x.target_file_size_base = 512 * kibibyte;
+      x.max_bytes_for_level_base = 4 * mebibyte;
+    }
     if (is_on && std::ranges::count(merged_indexes, of) != 0) {
       x.level0_file_num_compaction_trigger = waiting;
       x.level0_slowdown_writes_trigger += waiting;
@@ -79,6 +83,8 @@ void bulk_load::tune(bool is_on) {
       db_.at(of),
       {{"write_buffer_size", std::to_string(x.write_buffer_size)},
        {"max_write_buffer_number", std::to_string(x.max_write_buffer_number)},
+       {"arena_block_size", std::to_string(x.arena_block_size)},
+       {"max_bytes_for_level_base", std::to_string(x.max_bytes_for_level_base)},
        {"target_file_size_base", std::to_string(x.target_file_size_base)},
        {"level0_file_num_compaction_trigger", std::to_string(x.level0_file_num_compaction_trigger)},
        {"level0_slowdown_writes_trigger", std::to_string(x.level0_slowdown_writes_trigger)}});
