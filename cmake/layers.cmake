@@ -6,6 +6,7 @@
 #   store    its way to the disk and to other nodes
 #   aside    commands, settings, the start, operators' routes and all that uses nlohmann_json; optimised for size, which
 #            takes a third less time
+# In units that large the compiler soon stops inlining: what runs for each event of an import is [[gnu::flatten]].
 set(TIDINGS_UNITS network store aside)
 string(JOIN "|" aside_sources
   "^(client|identity|server)/"

@@ -345,8 +345,10 @@ result<publication> parse_object(std::string_view json, const limits_config& lim
         refused = reader.take(x);
     }
   }
-  if (!id || !time || !expires)
-    return failure{errc::invalid_event, "this is no event as tidings export writes it"};
+  if (!id)
+    return must_be("id", "that of an event, as tidings export writes it");
+  if (!time || !expires)
+    return must_be(time ? "expires" : "time", "a time such as 2026-12-20T18:03:11.482Z");
   if (*expires != 0 && *expires <= now_ms)
     return failure{errc::not_found, "the event has expired"};
   if (refused)

@@ -290,8 +290,10 @@ class Export(OwnBrokerTest):
         broker = self.broker()
         with open(self.path, "w") as file:
             file.write('{"topic":"t","data":1}\nnonsense\n\n{"user":"42"}\n')
+            for times in ({"time": "yesterday"}, {"time": "2026-01-01T00:00:00Z", "expires": "01/02/2027"}):
+                file.write(json.dumps({"id": "e1.AQEBAQEBAQEBAQ", "topics": ["t"], **times}) + "\n")
         errors = self.take(broker.url, status=1)
-        for number in (1, 2, 4):
-            self.assertIn(f"line {number}: ", errors)
+        for number, cause in ((1, "'id'"), (2, ""), (4, ""), (5, "'time'"), (6, "'expires'")):
+            self.assertIn(f"line {number}: {cause}", errors)
         self.assertEqual(broker.log_events(), [])
         self.assertEqual(run_tidings("export", "--url", broker.url, "a b c ?", timeout=30).returncode, 1)
