@@ -6,6 +6,7 @@ TIME = "2026-11-21T10:00:00.000Z"
 LATER_TIME = "2026-12-21T10:00:00.000Z"
 
 PUBLISHED = {"id": ID, "topic": "orders", "time": TIME, "level": "fsync", "nodes": 1, "subscribers": 2}
+IMPORTED = {"summary": {"lines": 1, "stored": 1, "duplicates": 0, "refused": 0, "listed": 0, "refused_unlisted": 0}}
 EVENT = {
     "id": ID,
     "topic": "orders",

@@ -480,12 +480,12 @@ CARE = [
         "importEvents",
         "Take events of another broker",
         "What `tidings export` writes, an event a line. They keep their times, and a repeat is recognised. The answer is "
-        "streamed: a line for each.",
+        "streamed: a line for each that is refused, and a summary.",
         body=body(
             {"application/x-ndjson": (ref("Event"), {x: y for x, y in examples.EVENT.items() if x != "expires"})}
         ),
         answers={
-            "200": answer("What became of each line.", ref("UploadLine"), examples.PUBLISHED, "application/x-ndjson")
+            "200": answer("What became of the lines.", ref("UploadLine"), examples.IMPORTED, "application/x-ndjson")
         },
         errors=("not_found", "rate_limited"),
     ),

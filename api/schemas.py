@@ -172,7 +172,7 @@ PUBLISHING = {
                 }
             )
         },
-        description="The last line, for a client that reads the answers only after it has sent everything.",
+        description="The last line of an import, and for a client that reads the answers only after it has sent everything.",
     ),
 }
 

@@ -21,12 +21,11 @@ from test_identity import api_key_table
 OPENAPI = settings.ROOT / "web/openapi.json"
 ASYNCAPI = settings.ROOT / "web/asyncapi.json"
 ADMIN_KEY = "admin-0123456789abcdef0123456789abcdef"
-# What a fresh broker on its own does not have.
+# What a fresh broker on its own does not have. It has the event of the examples, which one of them imports.
 MISSING = (
     "/backups/{id}",
     "/backups/{id}/{file}",
     "/connections/{id}",
-    "/events/{id}",
     "/cluster",
     "/cluster/members",
     "/cluster/members/{name}",
