@@ -118,8 +118,7 @@ private:
   }
 
   std::string user_;
-  std::map<std::string, std::vector<std::string>>
-    marks_; // items of `user_` by action, not yet sent
+  std::map<std::string, std::vector<std::string>> marks_; // unsent items of `user_`, by action
   event_progress progress_{"imported"};
 };
 
